@@ -112,13 +112,18 @@ export function translateService(service: ComposeService, app: App): TranslatedS
   const { user } = app.users.get(name) ?? {};
   const { Env, Entrypoint, Cmd } = service.image?.built?.own ?? {};
   const ofImage = entrypoint === undefined ? [...(Entrypoint ?? []), ...(written ?? Cmd ?? [])] : [];
-  const settings = [...Object.values({ ...variablesOf(Env), ...env }), ...ofImage, ...commandOf(service)];
+  const settings = [
+    ...Object.values({ ...variablesOf(Env), ...app.environments.get(name)?.values }),
+    ...ofImage,
+    ...commandOf(service),
+  ];
   const isOpenEnded = isOwnCode(service, app.files) && known === undefined;
   const needed = Math.max(memoryOfImage(publicImage(keys, app.files)) ?? 0, isOpenEnded ? ownMemoryMiB : 0);
   const resources = resourcesOf(keys, settings, needed);
   // Ruby rejects an empty directory as /tmp, as everyone can write to it and it lacks the sticky bit.
   const isRuby = "RUBY_VERSION" in variablesOf(service.image?.config.Env);
   if (isOpenEnded) reportOwnFiles(service, app);
+  const mayNotListen = app.ports.get(name)?.[0]?.isUncertain === true && Boolean(served["probes"]);
   const shared = {
     image: built ?? withTag(image),
     command,
@@ -150,7 +155,7 @@ export function translateService(service: ComposeService, app: App): TranslatedS
     calls,
     outbound: outboundOf(service, app),
     ...ownFieldsOf(
-      { ...service, isSelfAddressed: isSelfAddressed(service, app.environments.get(name)) },
+      { ...service, isSelfAddressed: isSelfAddressed(service, app.environments.get(name)), mayNotListen },
       app.storage.get(name),
       scriptVolumes({ config, secrets: secretFiles }, strings, built !== undefined && user === "root"),
     ),

@@ -33,9 +33,15 @@ const privileged: Readonly<Record<string, string>> = {
   pids_limit: "podPidsLimit of the node's kubelet",
 };
 
+interface Traits {
+  readonly isSelfAddressed?: boolean;
+  /** Whether it has probes, but perhaps nothing at its port, to which the liveness probe would connect. */
+  readonly mayNotListen?: boolean;
+}
+
 /** Converts the settings that map to Kubernetes' own fields. */
 export function ownFieldsOf(
-  { label, keys, image, isSelfAddressed }: ComposeService & { readonly isSelfAddressed?: boolean },
+  { label, keys, image, isSelfAddressed, mayNotListen }: ComposeService & Traits,
   { volumes = {}, nested = [], initContainers }: Partial<Pick<Storage, "volumes" | "nested" | "initContainers">> = {},
   podVolumes: readonly object[] = [],
 ): Record<string, unknown> {
@@ -67,6 +73,7 @@ export function ownFieldsOf(
       stdin: keys["stdin_open"] === "true" ? true : undefined,
       tty: keys["tty"] === "true" ? true : undefined,
       securityContext,
+      livenessProbe: mayNotListen === true ? null : undefined,
       volumeMounts: nested,
     }),
   });
@@ -106,13 +113,6 @@ export function reportDropped({ name, keys, image }: ComposeService, report: Rep
         name,
       );
   }
-  const hosts = stringsOf(keys["extra_hosts"]).find((host) => host.includes("host-gateway"));
-  if (hosts !== undefined)
-    report(
-      ["services", name, "extra_hosts"],
-      "{} cannot connect to the developer's machine; add its address there to outbound",
-      name,
-    );
   const lost = capabilitiesOf({ keys, image }).filter((capability) => !baselineCapabilities.includes(capability));
   if (lost.length > 0) {
     const add = `container: { securityContext: { capabilities: { add: [${lost.join(", ")}] } } }`;

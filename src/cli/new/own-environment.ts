@@ -43,7 +43,7 @@ export function forContainer(
   // The image's own variables may have another name of a service.
   for (const [key, value] of Object.entries(variablesOf(service.image?.built?.own.Env)))
     if (withLabels(value, key, services) !== value) values[key] ??= value;
-  return { ...environment, values };
+  return { ...environment, values, isOwnCode: true };
 }
 
 const isWritten = (name: string, { keys }: ComposeService) =>

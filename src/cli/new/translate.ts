@@ -15,7 +15,7 @@ import { type ComposeFile, isTypedMap, stringsOf, type TypedMap } from "./compos
 import { exampleVariables } from "./compose/env-examples.ts";
 import { environmentOf } from "./compose/compose-environment.ts";
 import { filledContent, isRequested } from "./compose/content.ts";
-import { withNames, withSecrets } from "./compose/shell-secrets.ts";
+import { hasStandIn, withNames, withSecrets } from "./compose/shell-secrets.ts";
 import { waitingFor } from "./compose/conditions.ts";
 import { isVolumeInitializer } from "./one-off.ts";
 import { probeTarget, healthOf } from "./health.ts";
@@ -39,7 +39,7 @@ import type { SecretSources } from "./secrets/secret-classifier.ts";
 import { loginsInCode } from "./secrets/logins-in-code.ts";
 import { planSecrets } from "./secrets/plan-secrets.ts";
 import { type Remark, remarksOn } from "./remarks.ts";
-import { isMark, isSecret, withoutMarks } from "./secrets/secret-names.ts";
+import { credentials, isMark, isSecret, withoutMarks } from "./secrets/secret-names.ts";
 import { type App, translateService } from "./compose-service.ts";
 import { declaredStrings } from "./volumes/mounted-files.ts";
 import { withDataDirectories } from "./volumes/data-directories.ts";
@@ -153,6 +153,9 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
   const calls = withOpened(named, opened, services, { ...sources, ports });
   const called = calledIn(calls);
   const secretInputs = secretSources(services, { content, variables, files });
+  const ofShell = [...environments.values()]
+    .flatMap(({ values }) => Object.values(values).filter(hasStandIn))
+    .map((text) => withSecrets(text, shell));
   // Keys and salts of a database's clients belong to its data too.
   const withData = new Set(
     services.flatMap(({ name }) =>
@@ -161,7 +164,7 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
   );
   const secrets = planSecrets(
     [...environments.values()],
-    { ...secretInputs, called, withData, ofVariables: project.secrets },
+    { ...secretInputs, fixed: [...secretInputs.fixed, ...ofShell], called, withData, ofVariables: project.secrets },
     report,
   );
   const isKept = (name: string, value: string) =>
@@ -181,7 +184,8 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
     codeOf: (service) => codeKeysOf(service, users.get(service.name)?.user, directory),
     platforms: responses.platforms ?? [],
     report,
-    isSecret: (name, value) => value !== "" && !isMark(value) && (isSecret(name, value) || secrets.isIn(value)),
+    isSecret: (name, value) =>
+      value !== "" && !isMark(value) && (isSecret(name, value) || secrets.isIn(value) || credentials.test(value)),
   });
   const app: App = {
     services,

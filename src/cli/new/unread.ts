@@ -3,8 +3,10 @@ import { attempt } from "../../plan/util/index.ts";
 import type { ComposeService, ProjectFiles, Report } from "./app.ts";
 import { isTypedMap, pairsOf, parseCompose } from "./compose/compose-file.ts";
 import { exampleOf } from "./compose/env-examples.ts";
-import { envFilesToCreate } from "./images/copied-env.ts";
+import { readEnvFile } from "./compose/env-file.ts";
+import { copiedEnv, envFilesToCreate } from "./images/copied-env.ts";
 import { exists, isBuilt, missingInputs, readBuild } from "./images/builds.ts";
+import { secretPart } from "./secrets/secret-names.ts";
 import { isComposeName } from "./source-files.ts";
 
 /** Reports files that the app may need, but that the project lacks or the Compose file leaves out. */
@@ -21,7 +23,7 @@ export function reportUnread(services: readonly ComposeService[], files: Project
     if (context === undefined) continue;
     const at = ["services", name, "build"];
     const isInline = isTypedMap(keys["build"]) && "dockerfile_inline" in keys["build"];
-    if (!isInline && !dockerfile.startsWith("/") && exists(context, files) && !exists(join(context, dockerfile), files))
+    if (!isInline && !dockerfile.startsWith("/") && !exists(join(context, dockerfile), files))
       report(
         at,
         "{} does not exist; create it before up, or correct the build's dockerfile",
@@ -30,6 +32,16 @@ export function reportUnread(services: readonly ComposeService[], files: Project
     for (const path of missingInputs(keys, files).filter((item) => !created.has(item)))
       report(at, "a Dockerfile copies {}, which does not exist; create or build it before up", path);
     const env = join(context, ".env");
+    const isCopied = copiedEnv(keys, files) !== undefined && files.examples?.has(env) !== true;
+    if (
+      isCopied &&
+      Object.entries(readEnvFile(files.text(env) ?? "").values).some((pair) => secretPart(...pair) !== undefined)
+    )
+      report(
+        at,
+        "{} is copied into an image, so its secrets get into the registry; to avoid that: list it in .dockerignore, and set secrets.env",
+        env,
+      );
     const example = exists(env, files) || files.examples?.has(env) === true ? undefined : exampleOf(env, files);
     if (example !== undefined && keys["env_file"] === undefined)
       report(at, `${example} is not read; if {} needs its variables: set env`, name);

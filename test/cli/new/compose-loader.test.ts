@@ -208,7 +208,7 @@ it("a missing .env that is mounted does not become a volume", () => {
     "compose.yaml": "services: { a: { image: x/a, volumes: [./.env:/a/.env] } }",
   });
   expect(services["a"]).not.toHaveProperty("volumes");
-  expect(JSON.stringify(remarks)).toMatch(/.env does not exist, .* so a does not get it/);
+  expect(JSON.stringify(remarks)).toMatch(/.env does not exist, so a does not get it/);
 });
 
 it("a limit of 0 is none", () => {

@@ -9,6 +9,7 @@ export function imported(
   files: Readonly<Record<string, string>>,
   from: string | readonly string[] = ".",
   stack = "dev",
+  shell: Readonly<Record<string, string>> = {},
 ) {
   const directory = join(temporaryDirectory(), "web");
   for (const [path, text] of Object.entries(files)) {
@@ -16,9 +17,10 @@ export function imported(
     writeFileSync(join(directory, path), text);
   }
   const paths = [from].flat().map((path) => join(directory, path));
-  const { remarks, ...app } = appOf(openSource(paths, directory, {}, [], stack), {
+  const { remarks, ...app } = appOf(openSource(paths, directory, shell, [], stack), {
     images: new Map(),
     stack,
+    shell,
   });
   return { ...app, said: remarks.map(({ text }) => text).join("\n") };
 }

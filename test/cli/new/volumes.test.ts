@@ -63,7 +63,10 @@ describe("the files of a directory", () => {
       metrics: { image: "x/metrics:1", port: 9090 },
       front: { image: "x/front:1", port: 80 },
     });
-    expect(remarks).toEqual(["My board (1).json is called My-board-1-.json in board"]);
+    expect(remarks).toEqual([
+      "My board (1).json is called My-board-1-.json in board",
+      expect.stringContaining("./none has no files"),
+    ]);
   });
 
   it.each([
@@ -97,7 +100,7 @@ it.each([
   ["/tmp:/tmp", undefined],
   ["/dev/urandom:/dev/random:ro", undefined],
   ["${FOLDER}:${FOLDER}", "a volume of app has no path"],
-  ["./app.yml:/etc/app.yml", "./app.yml does not exist, is binary or is too large"],
+  ["./app.yml:/etc/app.yml", "./app.yml does not exist, so app"],
 ])("%s is not a volume", (volume, remark) => {
   const { services, remarks } = translateText(`services: { app: { image: "x/y:1", volumes: ["${volume}"] } }`);
   expect(services).toEqual({ app: { image: "x/y:1" } });

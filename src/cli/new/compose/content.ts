@@ -1,12 +1,12 @@
 import type { ProjectFiles, Report } from "../app.ts";
 import { type ComposeFile, isTypedMap, pairsOf, stringsOf, type Typed, type TypedMap } from "./compose-file.ts";
 import { publicImage } from "../images/builds.ts";
-import { isForPrograms } from "../images/image-ports.ts";
 import { envFilesOf } from "./compose-environment.ts";
 import {
   isDatabaseVariable,
   isInitialPassword,
   isOwnSecret,
+  isPrivate,
   isSecret,
   lacksUser,
   markOf,
@@ -15,7 +15,7 @@ import { loadProject, type Project } from "./compose-parts.ts";
 import { envText } from "./env-examples.ts";
 import { type EnvFile, invalidLine, readEnvFile } from "./env-file.ts";
 import { listIn, projectVariables } from "./project-variables.ts";
-import { standInsOf, withStandIns } from "./shell-secrets.ts";
+import { hasStandIn, standInsOf, withStandIns } from "./shell-secrets.ts";
 import { type Reference, referencesIn, valueOf, type Variables, withVariables } from "./variables.ts";
 
 /** A project with its variables substituted. */
@@ -97,7 +97,11 @@ export function filledContent(compose: ComposeFile, files: ProjectFiles, inputs:
     unset: [...new Set(unset.map(({ name }) => name))],
     secrets: new Map([
       ...taken.flatMap(({ name, value = "" }): [string, string][] =>
-        value !== "" && value === valueOf(variables, name) && isSecret(name, value) ? [[value, name]] : [],
+        value !== "" &&
+        value === valueOf(variables, name) &&
+        (isSecret(name, value) || (isPrivate(name, value) && !hasStandIn(value)))
+          ? [[value, name]]
+          : [],
       ),
       ...Object.values(variables).flatMap(standInsOf),
     ]),
@@ -127,11 +131,9 @@ function neededBy(services: TypedMap, files: ProjectFiles, marks: Readonly<Recor
       value === "" && isInitialPassword(name) ? [[name, marks[name] ?? null]] : [],
     );
     const values = Object.fromEntries([...inFiles, ...pairsOf(keys["environment"])]);
-    const ofDatabase = isForPrograms(publicImage(keys, files))
-      ? [...empty, ...pairsOf(keys["environment"])].flatMap(([name, value]) =>
-          isDatabaseVariable(name) && !lacksUser(name, values) ? (value ?? []) : [],
-        )
-      : [];
+    const ofDatabase = [...empty, ...pairsOf(keys["environment"])].flatMap(([name, value]) =>
+      isDatabaseVariable(name, publicImage(keys, files)) && !lacksUser(name, values) ? (value ?? []) : [],
+    );
     return [
       ...ofDatabase,
       ...stringsOf(keys["command"]).filter((word, index, words) =>

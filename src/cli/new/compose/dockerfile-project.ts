@@ -68,7 +68,9 @@ export function serviceOfDockerfile(
       : undefined,
     compose &&
       `only the Dockerfile is read; for a database and other services, set --from to a Compose file, such as ${compose}`,
-    envFiles.length === 0 && files.text(".env") !== undefined
+    envFiles.length === 0 &&
+    files.text(".env") !== undefined &&
+    copiedEnv({ build: { dockerfile: dockerfile ?? "Dockerfile" } }, files) === undefined
       ? ".env is not read; if the app needs its variables: set env, or remove the stack file and add --env-file FILE"
       : undefined,
   ].filter((text) => text !== undefined);

@@ -1,23 +1,11 @@
 import { mapValues, parseJson } from "../../../plan/util/index.ts";
-import { isSecret } from "../secrets/secret-names.ts";
+import { credentials, secretPart } from "../secrets/secret-names.ts";
 import type { Variables } from "./variables.ts";
 
-/** The credentials of a URL: its password, or a user without one, which is a token. */
-const credentials = /(?<=:\/\/[^:@/\s]*:)[^\s/]+(?=@)|(?<=https?:\/\/)[^:@/\s]+(?=@)/;
-/** Keys with a prefix of their issuer, and long words of digits and both cases. A digest or a commit has only one case. */
-const random =
-  /-----BEGIN |^[a-z]{2,10}[_-](\w+[_-])?(?=\w*\d)[A-Za-z0-9]{20,}$|(?=\w*\d)(?=\w*[a-z])(?=\w*[A-Z])[A-Za-z0-9]{20}/;
-const secretName = /(^|_)(auth|authorization|dsn|pat|webhook(_url)?)$/i;
 const standIn = /\u0003(\w+)\u0003/g;
 
 /** Whether a string has the stand-in of a secret of the shell. */
 export const hasStandIn = (text: string): boolean => text.includes("\u0003");
-
-function secretPart(name: string, value: string): string | undefined {
-  const inUrl = credentials.exec(value)?.[0];
-  const isWhole = isSecret(name, value) || (secretName.test(name) && isSecret("secret", value));
-  return inUrl ?? (value !== "" && (isWhole || (random.test(value) && !value.startsWith("/"))) ? value : undefined);
-}
 
 /** The shell's variables with stand-ins for their secrets, which therefore cannot get into a stack file or a message. */
 export function withStandIns(shell: Variables): Variables {

@@ -2,8 +2,8 @@ import { basename, dirname, join } from "node:path/posix";
 import { isContextUrl } from "../../../../components/image/context-hash.ts";
 import type { ComposeService, ProjectFiles, Report } from "../app.ts";
 import { isTypedMap, pairsOf, stringsOf, type TypedMap } from "../compose/compose-file.ts";
-import { fromStack } from "../compose/compose-paths.ts";
-import { withoutEmptyFields } from "../../../plan/util/index.ts";
+import { between, fromStack } from "../compose/compose-paths.ts";
+import { parseDockerIgnore, withoutEmptyFields } from "../../../plan/util/index.ts";
 import { builtStage } from "./dockerfile.ts";
 import { buildKeysOf, type BuildSources } from "./build-keys.ts";
 
@@ -105,6 +105,14 @@ export function missingInputs(keys: TypedMap, files: ProjectFiles): string[] {
     const path = join(build.context, source.replace(/[^/]*[*?[].*/, ""), ".");
     return exists(path, files) ? [] : join(build.context, source);
   });
+}
+
+/** A test of whether a service's .dockerignore excludes a path, which is relative to the Compose file's directory. */
+export function ignoredBy(keys: TypedMap, files: ProjectFiles): (path: string) => boolean {
+  const { context = ".", dockerfile = "Dockerfile" } = readBuild(keys) ?? {};
+  const text = files.text(join(context, `${dockerfile}.dockerignore`)) ?? files.text(join(context, ".dockerignore"));
+  const rules = parseDockerIgnore(text ?? "");
+  return (path) => rules.ignores(between(context, path, files));
 }
 
 export const exists = (path: string, files: ProjectFiles): boolean =>

@@ -3,7 +3,7 @@ import type { ComposeService, ProjectFiles } from "../app.ts";
 import { isTypedMap, stringsOf, type TypedMap } from "../compose/compose-file.ts";
 import { between } from "../compose/compose-paths.ts";
 import { isWithin } from "../compose/mounts.ts";
-import { isSecret } from "../secrets/secret-names.ts";
+import { secretPart } from "../secrets/secret-names.ts";
 import { placeholder } from "../volumes/compose-claims.ts";
 import { dockerfileOf, isBuilt, publicImage, readBuild } from "./builds.ts";
 import { createdUsers } from "./created-users.ts";
@@ -95,7 +95,7 @@ export function requiredBuilds(
     const { context, dockerfile = "Dockerfile", target, args } = build;
     const written = isTypedMap(keys["build"]) ? keys["build"] : {};
     const needsMore = ["secrets", "ssh", "additional_contexts"].some((key) => key in written);
-    if (!isOpen || needsMore || Object.entries(args).some((pair) => isSecret(...pair))) return [];
+    if (!isOpen || needsMore || Object.entries(args).some((pair) => secretPart(...pair) !== undefined)) return [];
     const flags = [
       `--file=${join(context, dockerfile)}`,
       ...(target === undefined ? [] : [`--target=${target}`]),

@@ -1,11 +1,10 @@
 import { basename, join } from "node:path/posix";
-import { parseDockerIgnore } from "../../../plan/util/index.ts";
 import type { ComposeService, ProjectFiles } from "../app.ts";
 import type { TypedMap } from "../compose/compose-file.ts";
 import { envText, exampleOf } from "../compose/env-examples.ts";
 import { mountsOf } from "../compose/mounts.ts";
 import { readmeOf } from "../source-files.ts";
-import { dockerfileOf, exists, readBuild } from "./builds.ts";
+import { dockerfileOf, exists, ignoredBy, readBuild } from "./builds.ts";
 import { builtStage, type Copy } from "./dockerfile.ts";
 
 interface CopiedEnv {
@@ -18,10 +17,8 @@ interface CopiedEnv {
 export function copiedEnv(keys: TypedMap, files: ProjectFiles): CopiedEnv | undefined {
   const build = readBuild(keys);
   if (build === undefined) return undefined;
-  const { context, dockerfile = "Dockerfile" } = build;
-  const rules = files.text(join(context, `${dockerfile}.dockerignore`)) ?? files.text(join(context, ".dockerignore"));
-  if (parseDockerIgnore(rules ?? "").ignores(".env")) return undefined;
-  const path = join(context, ".env");
+  const path = join(build.context, ".env");
+  if (ignoredBy(keys, files)(path)) return undefined;
   const { copies, inputs } = builtStage(dockerfileOf(keys, files), build);
   const ofStages = copies.flatMap(({ sources, isFromContext }) =>
     isFromContext ? [] : sources.map((item) => basename(item)),

@@ -7,6 +7,7 @@ import { publicImage } from "../images/builds.ts";
 import { isForPrograms } from "../images/image-ports.ts";
 import { publicImageFacts } from "../images/public-images.ts";
 import { isOwnCode, networksOf } from "./call-graph.ts";
+import { otherServers, usesMachine } from "./other-servers.ts";
 
 const subnet = "0.0.0.0/0";
 const installs =
@@ -17,9 +18,8 @@ const installs =
  * policy is mandatory, the exception is left to the user.
  */
 export function outboundOf(service: ComposeService, app: App): object[] {
-  const { content, environments, files, stack, report } = app;
+  const { content, files, stack, report } = app;
   const { name, keys } = service;
-  reportOtherServers(service, app);
   const declared = isTypedMap(content["networks"]) ? content["networks"] : {};
   const networks = networksOf(keys).map((network) => declared[network]);
   const isInternal = networks.length > 0 && networks.every((item) => isTypedMap(item) && item["internal"] === "true");
@@ -34,8 +34,22 @@ export function outboundOf(service: ComposeService, app: App): object[] {
       "{} installs packages when it starts, which requires internet access; build an image with them",
       name,
     );
-  if ((isInstalling || isOwnCode(service, files)) && !isProduction(stack)) {
-    const ports = [...new Set([80, 443, ...externalPorts(environments.get(name)?.values ?? {})])];
+  const isOpen = (isInstalling || isOwnCode(service, files)) && !isProduction(stack);
+  const servers = otherServers(service, app);
+  for (const { variable } of servers.filter(({ isNeeded, port }) => isNeeded && (!isOpen || port === undefined)))
+    report(
+      ["services", name],
+      "this stack lacks the server in {}; if it exists elsewhere: allow its port in outbound; else set another, or remove the variable",
+      `${variable} of ${name}`,
+    );
+  if (usesMachine(service, app))
+    report(
+      ["services", name],
+      "Docker's name for this machine does not resolve in {}; if a server runs there: set its address instead, and allow it in outbound",
+      name,
+    );
+  if (isOpen) {
+    const ports = [...new Set([80, 443, ...servers.flatMap(({ port }) => port ?? [])])];
     report(
       ["services", name],
       `outside the cluster, {} can connect only to TCP ports ${list(ports.map(String))}; add other ports to outbound, or remove it if it is not needed`,
@@ -56,27 +70,3 @@ export function outboundOf(service: ComposeService, app: App): object[] {
     return { subnet, port: Number(port), ...(protocol !== undefined && { protocol }) };
   });
 }
-
-const serverUrl = /^(?:jdbc:)?(?:postgres|mysql|mariadb|mongodb|redis|amqp)[\w+]*:\/\/(?:[^/]*@)?([\w.-]+)[^@]*$/;
-
-/** Reports the URLs of databases and brokers that the stack does not have. */
-function reportOtherServers({ name }: ComposeService, { services, environments, report }: App): void {
-  const own = ["localhost", "127.0.0.1", "0.0.0.0", ...services.flatMap(({ hosts, label }) => [...hosts, label])];
-  for (const [key, value] of Object.entries(environments.get(name)?.values ?? {})) {
-    const [, host] = serverUrl.exec(value) ?? [];
-    if (host !== undefined && !own.some((item) => item.toLowerCase() === host.toLowerCase()))
-      report(
-        ["services", name],
-        "this stack lacks the server in {}; if it exists elsewhere: allow its port in outbound; else set another, or remove the variable",
-        `${key} of ${name}`,
-      );
-  }
-}
-
-/** The ports next to hosts with a domain, as in SMTP_HOST and SMTP_PORT. */
-const externalPorts = (values: Readonly<Record<string, string>>): number[] =>
-  Object.entries(values).flatMap(([name, host]) => {
-    const port =
-      /^[\w.-]+\.(?!internal$|local)[a-z]{2,}$/.test(host) && values[name.replace(/_(HOST|SERVER)$/, "_PORT")];
-    return /^[1-9]\d{1,3}$/.test(String(port)) ? [Number(port)] : [];
-  });

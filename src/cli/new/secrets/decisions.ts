@@ -96,8 +96,11 @@ export function decideSecrets(
       if (classifier.isFixed(value)) keptNames.set(value, "CACHE_PASSWORD");
       else replaced.add(value);
     }
+  // An address with a password that is generated gets a reference to it instead.
+  const hasReplaced = (name: string, text: string) =>
+    [...replaced].some((value) => classifier.occurrencesOf(value, { name, text }).places.length > 0);
   for (const [value, name] of ofVariables)
-    if (!replaced.has(value) && !keptNames.has(value)) keptNames.set(value, name);
+    if (!replaced.has(value) && !keptNames.has(value) && !hasReplaced(name, value)) keptNames.set(value, name);
   // Only a cache has a password that no variable has.
   const sourceOf: Decisions["sourceOf"] = (value, service, name) =>
     replaced.has(value) ? generate(groupOf(value, service, name), "cache", "password") : undefined;

@@ -1,5 +1,5 @@
 import type { ServiceEnvironment } from "./plan-secrets.ts";
-import { isDatabase, type SecretClassifier, type SecretSources } from "./secret-classifier.ts";
+import { type SecretClassifier, type SecretSources } from "./secret-classifier.ts";
 import { isDatabaseVariable, isMark, isOfConnection } from "./secret-names.ts";
 import { wordEnd } from "./spans.ts";
 
@@ -57,7 +57,7 @@ function holdersOf(
       const isServer =
         name === "command"
           ? classifier.requestedBy(item.service).includes(value)
-          : isDatabase(item) && isDatabaseVariable(name);
+          : isDatabaseVariable(name, item.image);
       const product = /([a-z]+)[^/]*$/.exec(item.image ?? "")?.[1];
       return {
         service: item.service,

@@ -6,13 +6,15 @@ import { decideSecrets } from "./decisions.ts";
 import { secretGroups } from "./groups.ts";
 import { type Searched, wordEnd } from "./spans.ts";
 import { type Reference, withReferences, withVariables } from "./secret-references.ts";
-import { isDatabase, secretClassifier, type SecretSources } from "./secret-classifier.ts";
-import { isDatabaseVariable, isLogin, isMark } from "./secret-names.ts";
+import { secretClassifier, type SecretSources } from "./secret-classifier.ts";
+import { credentials, isDatabaseVariable, isLogin, isMark, isPrivate } from "./secret-names.ts";
 
 /** A service's environment, with all variables substituted. */
 export interface ServiceEnvironment {
   readonly service: string;
   readonly image: string | undefined;
+  /** Whether the service is built from the user's code. @default false */
+  readonly isOwnCode?: boolean;
   readonly values: Readonly<Record<string, string>>;
   /** Variables whose value is set outside of the Compose file, as in .env. */
   readonly given: ReadonlySet<string>;
@@ -61,7 +63,7 @@ export function planSecrets(all: readonly ServiceEnvironment[], inputs: SecretSo
       name,
       source,
       value: item.values[name] ?? "",
-      isOfDatabase: isDatabase(item) && isDatabaseVariable(name),
+      isOfDatabase: isDatabaseVariable(name, item.image),
     })),
   );
   reportSeparated(variables, report);
@@ -94,7 +96,7 @@ export function planSecrets(all: readonly ServiceEnvironment[], inputs: SecretSo
   };
   const inText = (service: string, searched: Searched): string =>
     withReferences(searched.text, references(service, searched));
-  for (const { service, values } of all) {
+  for (const { service, values, given } of all) {
     const own = environments.get(service);
     if (own === undefined) continue;
     for (const [name, value] of Object.entries(values)) {
@@ -111,7 +113,8 @@ export function planSecrets(all: readonly ServiceEnvironment[], inputs: SecretSo
       const isEncoded = [...keptNames.keys()].some(
         (item) => classifier.occurrencesOf(item, { name, text: value }).isEncoded,
       );
-      if (text === literal(value) && (isEncoded || /:\/\/[^:@/\s]*:[^@/\s]+@/.test(value))) own.kept[name] = value;
+      const hasSecret = given.has(name) ? isPrivate(name, value) : credentials.test(value);
+      if (text === literal(value) && (isEncoded || hasSecret)) own.kept[name] = value;
       else own.env[name] = text;
     }
     // Java property names contain dots, which are not allowed in a secret's name.

@@ -1,7 +1,7 @@
 import { hasStandIn } from "../compose/shell-secrets.ts";
 import { isForPrograms } from "../images/image-ports.ts";
 import { type FindOccurrences, occurrenceFinder, type Searched } from "./spans.ts";
-import { isDatabaseVariable, isInitialPassword, isMark, isSecret, lacksUser } from "./secret-names.ts";
+import { isDatabaseVariable, isInitialPassword, isForOutside, isMark, isSecret, lacksUser } from "./secret-names.ts";
 import type { ServiceEnvironment } from "./plan-secrets.ts";
 
 /** Sources of secrets other than environments. */
@@ -81,7 +81,7 @@ export function secretClassifier(
     [...named].some((other) => other !== value && placesOf(other, { text: value }).places.length > 0);
   const isOne = (name: string, value: string) => askedFor.has(value) || (isSecret(name, value) && !hasOthers(value));
   const users = new Set(variables.flatMap(({ name = "", text }) => (/user/i.test(name) ? [text] : [])));
-  const isItsOwn = (item: ServiceEnvironment, name: string) => isDatabase(item) && isDatabaseVariable(name);
+  const isItsOwn = (item: ServiceEnvironment, name: string) => isDatabaseVariable(name, item.image);
   const open = [...ofCommands, ...variables.filter(({ name = "", text }) => !isOne(name, text))];
   const isFixed = (value: string) =>
     isIn(
@@ -101,6 +101,12 @@ export function secretClassifier(
   /** The same for a cache: its password may be in a file that its clients keep in a volume. */
   const hasClient = (value: string) =>
     isIn(value, [...variables, ...ofCommands.filter(({ text }) => !/--requirepass|\bping\b/i.test(text))]);
+  /** Whether nothing in the stack can be the other end, as a published image or another name may. A database only has it from a shared env file. */
+  const isOnlyForCode = (name: string, value: string) => {
+    const readers = all.filter((item) => name in item.values && !isDatabase(item));
+    const isElsewhere = [...variables, ...ofCommands].some((item) => item.name !== name && item.text.includes(value));
+    return !isElsewhere && readers.length > 0 && readers.every(({ isOwnCode }) => isOwnCode === true);
+  };
   return {
     isSecret: isOne,
     isUser: (name, value) => /(^|_)access_?key$/i.test(name) && value !== "" && users.has(value),
@@ -109,7 +115,7 @@ export function secretClassifier(
       !isMark(value) &&
       !item.given.has(name) &&
       !askedFor.has(value) &&
-      (typedKey.test(value) || hasAccount(name, item.values)) &&
+      (typedKey.test(value) || hasAccount(name, item.values) || (isForOutside(name) && isOnlyForCode(name, value))) &&
       // The other end may be one of the app's services.
       !all.some((other) =>
         Object.entries(other.values).some(

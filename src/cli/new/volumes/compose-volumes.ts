@@ -3,13 +3,13 @@ import { postgresData, postgresHome, postgresRequirements } from "../../../plan/
 import { podVolumeName } from "../../../plan/services/index.ts";
 import type { ComposeService, ProjectFiles, Report } from "../app.ts";
 import { copiedTo } from "../images/built-image.ts";
-import { publicImage, readBuild } from "../images/builds.ts";
+import { exists, ignoredBy, publicImage, readBuild } from "../images/builds.ts";
 import { dataOf } from "../images/image-ports.ts";
 import { publicImageFacts } from "../images/public-images.ts";
 import { between, fromStack } from "../compose/compose-paths.ts";
 import { envText } from "../compose/env-examples.ts";
 import { replicasOf } from "../compose/replicas.ts";
-import { isProgram } from "../source-files.ts";
+import { isProgram, ownFiles } from "../source-files.ts";
 import { isOwnCode } from "../network/call-graph.ts";
 import { lostHosts } from "../network/detected-calls.ts";
 import {
@@ -66,10 +66,12 @@ export function storageOf(services: readonly ComposeService[], context: VolumeCo
   const data: Data[] = [];
   const isShared = (source: string) =>
     services.filter(({ keys }) => mountsOf(keys).some((mount) => mount.source === source)).length > 1;
+  const hasWriter = (source: string) =>
+    services.some(({ keys }) => mountsOf(keys).some((mount) => mount.source === source && !mount.readOnly));
   const placed = services.map((service) =>
     [...mountsOf(service.keys), ...mountsOfImage(service, context)].flatMap((written, index) => {
       const mount = withDeclared(written, declared, docker);
-      if (isSkipped(service, mount, index, { ...context, isShared })) return [];
+      if (isSkipped(service, mount, index, { ...context, isShared, hasWriter })) return [];
       const found = mount.isOfImage === true ? undefined : configOf(service, mount, index, context);
       if (found === undefined) data.push({ service, mount, index });
       for (const [file] of found ?? [])
@@ -147,7 +149,7 @@ function isSkipped(
   service: ComposeService,
   mount: Mount,
   index: number,
-  { files, report, isShared }: VolumeContext & { readonly isShared: (source: string) => boolean },
+  { files, report, isShared, hasWriter }: VolumeContext & Record<"isShared" | "hasWriter", (source: string) => boolean>,
 ): boolean {
   const { name, keys } = service;
   const { source, target, isTmpfs } = mount;
@@ -220,8 +222,14 @@ function isSkipped(
       );
     return false;
   }
-  // An empty read-only directory stays empty.
-  if (mount.readOnly && isEmpty(source, files) && !source.startsWith("/") && !isFileName(target)) return true;
+  if (!hasWriter(source) && isEmpty(source, files) && !source.startsWith("/") && !isFileName(target)) {
+    report(
+      at,
+      `${source} has no files, so it is not mounted in {}; if ${target} needs some: config or secrets.files`,
+      name,
+    );
+    return true;
+  }
   if (everywhere.test(source)) return true;
   if (ofHost.test(source)) {
     report(
@@ -233,6 +241,10 @@ function isSkipped(
   }
   // Developers mount sources over those in the image to work on them.
   const isCopied = copied.includes(between(".", source, files));
+  const isIgnored = ignoredBy(keys, files);
+  // Keys and data are kept out of the image, and only come by the mount.
+  if (isCopied && isIgnored(source) && ownFiles(files, [source]).every((path) => isIgnored(path) && !isProgram(path)))
+    return false;
   if (files.text(source) === undefined && !source.startsWith("/") && copied.length > 0) {
     const what = isCopied ? "its files" : `only ${copied.join(", ")}`;
     const copy = copies.some(({ isAppended }) => isAppended === true)
@@ -300,11 +312,10 @@ function configOf(
     );
   if (text !== undefined) return [[source, target]];
   if (names === undefined && isFileName(target)) {
-    report(
-      at,
-      `${source} does not exist, is binary or is too large, so {} does not get it; if it is needed: copy it in the Dockerfile, or config: { ${target}: { file: ... } }`,
-      name,
-    );
+    const text = exists(source, files)
+      ? `${source} is binary or too large, so {} does not get it; if it is needed: copy it in a Dockerfile`
+      : `${source} does not exist, so {} does not get it; if it is needed: config: { ${target}: { file: ... } }`;
+    report(at, text, name);
     return [];
   }
   if (isForData(service, mount, files)) return undefined;

@@ -3,6 +3,7 @@ import type { ComposeService, ProjectFiles } from "../app.ts";
 import { isTypedMap, stringsOf, type Typed, type TypedMap } from "../compose/compose-file.ts";
 import { fromStack } from "../compose/compose-paths.ts";
 import { hostEnvKey } from "../compose/dockerfile-project.ts";
+import { mountsOf } from "../compose/mounts.ts";
 import { readBuild } from "../images/builds.ts";
 import { copiedEnv } from "../images/copied-env.ts";
 import { routeFiles } from "../network/traefik.ts";
@@ -42,7 +43,8 @@ export function mountedFilesOf(service: ComposeService, app: App): MountedFiles 
 /** Unlike most such libraries, Go's godotenv fails without the file, even if all variables are set. */
 function emptyEnv({ keys, image }: ComposeService, files: ProjectFiles): Record<string, string> {
   const isNeeded =
-    hostEnvKey in keys &&
+    (hostEnvKey in keys || image?.built?.copies.some(({ isAppended }) => isAppended) === true) &&
+    !mountsOf(keys).some(({ target }) => target.endsWith("/.env")) &&
     files.text(join(readBuild(keys)?.context ?? ".", "go.mod"))?.includes("/godotenv") === true &&
     copiedEnv(keys, files) === undefined;
   return isNeeded ? { [join("/", image?.config.WorkingDir ?? "", ".env")]: "# The values are in env." } : {};
