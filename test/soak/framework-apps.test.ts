@@ -5,6 +5,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { readFileSync, writeFileSync } from "node:fs";
+import { setTimeout as pause } from "node:timers/promises";
 import { gunzipSync } from "node:zlib";
 import { DatabaseSync } from "node:sqlite";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
@@ -314,7 +315,7 @@ beforeAll(async () => {
   const archive = await packageArchive();
   for (const { name, generate = "" } of [
     ...apps,
-    ...["flask", "documented", "mounted", "sqlite", "parts"].map((name) => ({ name, generate: "" })),
+    ...["flask", "documented", "mounted", "sqlite", "parts", "hosted"].map((name) => ({ name, generate: "" })),
   ]) {
     const user = new UserRepository(name);
     repositories.set(name, user);
@@ -482,4 +483,45 @@ require("http").createServer(async (request, response) => {
   };
   await expectToRun({ name: "parts", port: 9480, files }, {}, "--from site --from api");
   await answerAt("http://localhost:9481/notes", "notes:first");
+});
+
+test("code reaches its hosted server with the password of .env, which is not in the stack file", async () => {
+  const password = randomUUID();
+  const server = createServer(({ url }, response) => response.end(url === `/${password}` ? "notes:" : "denied"));
+  server.listen(9483, gateway());
+  onTestFinished(() => void server.close());
+  const files = {
+    ".env": `STORE=Server=${gateway()},9483;Password=${password}\n`,
+    Dockerfile: "FROM node:24-slim\nCOPY main.cjs /\nUSER node\n",
+    "main.cjs": `const [, host, port, password] = /Server=(.*),(.*);Password=(.*)/.exec(process.env.STORE);
+let notes = "";
+require("http").createServer(async (request, response) => {
+  notes += new URLSearchParams(await require("stream/consumers").text(request)).get("text") ?? "";
+  response.end(await (await fetch("http://" + host + ":" + port + "/" + password)).text() + notes);
+}).listen(process.argv[2]);
+`,
+    "worker/Dockerfile": "FROM node:24-slim\nUSER node\nEXPOSE 8000\n",
+    "compose.yaml": `services:
+  hosted:
+    build: .
+    env_file: .env
+    command: [sh, -c, "exec node /main.cjs $$((9481 + $$(echo 1)))"]
+    ports: ["9482:9482"]
+    expose: ["9484"]
+  second: { build: ., env_file: .env, command: node /main.cjs 9484, ports: ["9484:9484"], depends_on: [hosted] }
+  worker:
+    build: worker
+    command: [node, -e, "process.on('SIGTERM', process.exit); setInterval(() => {}, 1000)"]
+    healthcheck: { test: [CMD, node, --version] }
+`,
+  };
+  const { user, output } = await expectToRun({ name: "hosted", port: 9482, files });
+  expect(output + readFileSync(join(user.directory, "Pulumi.dev.yaml"), "utf8")).not.toContain(password);
+
+  // The older load balancer does not take the port that its service only has inside.
+  await answerAt("http://localhost:9484/notes", "notes:");
+  // Longer than three failed checks for liveness.
+  await pause(30_000);
+  const restarts = "jsonpath={.items[*].status.containerStatuses[*].restartCount}";
+  expect(await kubectl(["get", "pods", "-n", "hosted-dev", "-l", "app=worker", "-o", restarts])).toBe("0");
 });

@@ -1,4 +1,4 @@
-import { list, withoutKeys } from "../../plan/util/index.ts";
+import { list, withoutEmptyFields, withoutKeys } from "../../plan/util/index.ts";
 import type { ComposeService } from "./app.ts";
 import { isTypedMap } from "./compose/compose-file.ts";
 import { djangoOf } from "./django.ts";
@@ -48,7 +48,7 @@ export function servedOf(service: ComposeService, app: App): Record<string, unkn
         `port {} of ${name} is only available in the cluster, as its main port is not published; set port to it, and expose`,
         `${number}/${protocol}`,
       );
-  else if (app.builds.has(name) && additional.length > 0) {
+  else if (app.builds.has(name) && additional.some((port) => port.published !== 443)) {
     const all = [published, ...additional.map((port) => port.published)].join(", ");
     app.report(
       ["services", name, "ports"],
@@ -82,6 +82,11 @@ export function servedOf(service: ComposeService, app: App): Record<string, unkn
   // `port` refers to the first entry of `ports` with its number, regardless of its protocol.
   const named = found !== undefined && others.some(({ number }) => number === main) ? [found, ...others] : others;
   const callsOther = port !== undefined && port !== main;
+  // Other services connect to the container's port, and a Service has each number once.
+  const isNeededInside = app.called.has(name) || others.some(({ number }) => number === published);
+  const servicePort = published !== undefined && published !== main && isNeededInside ? main : undefined;
+  // A load balancer listens on every port of its Service.
+  const ownService = servicePort === undefined && others.length > additional.length ? true : undefined;
   return {
     // With several ports, the main one must be specified.
     port: main === known?.port && !app.builds.has(name) && others.length === 0 ? undefined : main,
@@ -92,17 +97,11 @@ export function servedOf(service: ComposeService, app: App): Record<string, unkn
         protocol === "UDP" ? `${number}/UDP` : number,
       ]),
     ),
-    // Other services connect to the container's port, and a Service has each number once.
-    servicePort:
-      published !== undefined &&
-      published !== main &&
-      (app.called.has(name) || others.some(({ number }) => number === published))
-        ? main
-        : undefined,
+    servicePort,
     expose:
       published === undefined
         ? undefined
-        : { port: published, ...(additional.length > 0 && { ports: additional.map(exposedPort) }) },
+        : withoutEmptyFields({ port: published, ports: additional.map(exposedPort), ownService }),
     replicas: replicasOf(keys),
     probes: callsOther
       ? { ...probeTarget(probes), port }

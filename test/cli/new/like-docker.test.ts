@@ -114,6 +114,7 @@ it("a comment in a copied file gives no port", () => {
 
 it.each([
   ["user root;", "root"],
+  ["ssl_certificate_key /etc/nginx/site.key;", "root"],
   ["user nginx;", "101:101"],
 ])("a built nginx with %j runs as %s", (line, user) => {
   const files = { Dockerfile: "FROM nginx\nCOPY nginx.conf /etc/nginx/", "nginx.conf": line };
@@ -198,7 +199,7 @@ it("code with a working directory stays visible, and its workers can read its en
 
 it("a debugger gets no load balancer", () => {
   const app = converted({ services: { web: { ...web, ports: ["80:4000", "9229:9229"] } } });
-  expect(app.web["expose"]).toEqual({ port: 80 });
+  expect(app.web["expose"]).toEqual({ port: 80, ownService: true });
   expect(app.said).toContain("port 9229 of web is usually a debugger's");
 });
 
@@ -248,7 +249,10 @@ it("an internal site leaves the published port as the main one", () => {
     expose: [8080],
     volumes: ["./a.conf:/etc/nginx/conf.d/a.conf"],
   };
-  expect(converted({ services: { web: keys } }, { "a.conf": "listen 8080;" }).web["expose"]).toEqual({ port: 80 });
+  expect(converted({ services: { web: keys } }, { "a.conf": "listen 8080;" }).web["expose"]).toEqual({
+    port: 80,
+    ownService: true,
+  });
 });
 
 it("a login that has the password of a database is named", () => {
@@ -452,7 +456,7 @@ it.each([
 
 it.each([
   ["postgresql://shop@dpg-hosted-a/shop", true],
-  ["mongodb+srv://shop@cluster.example.net/shop", true],
+  ["mongodb+srv://shop@cluster.example.net/shop", false],
   ["jdbc:postgresql://the_db:5432/shop", false],
   ["postgres://shop@localhost/shop", false],
   ["postgres://shop@THE_DB/shop", false],
@@ -478,4 +482,67 @@ it.each([
   const { sections, said } = imported(files, "backend");
   expect(valueAt(sections, ["images", "builds", "web", "append"])).toEqual(append);
   expect(said).toContain("copies its files to /srv/app");
+});
+
+it("a worker with a health check is not restarted for a port that only EXPOSE names", () => {
+  const worker = { build: ".", command: "work", healthcheck: { test: "check" } };
+  const files = { Dockerfile: `${Dockerfile}EXPOSE 8000\n` };
+  expect(converted({ services: { web: worker } }, files).web).toMatchObject({
+    probes: { command: ["sh", "-c", "check"] },
+    container: { livenessProbe: null },
+  });
+  expect(converted({ services: { web: { ...worker, expose: [8000] } } }, files).web).not.toHaveProperty("container");
+});
+
+it("a script that waits for a host gets its new name", () => {
+  const services = { web: { ...web, command: "./wait-for.sh the_db serve" }, the_db: { image: "postgres:18" } };
+  expect(converted({ services }).web["args"]).toEqual(["./wait-for.sh", "the-db", "serve"]);
+});
+
+it("nothing is said about names that still resolve, or about ports 80 and 443 together", () => {
+  const services = {
+    web: {
+      build: ".",
+      ports: ["80:80", "443:443"],
+      networks: ["default", "back"],
+      volumes: ["./a.conf:/etc/a.conf:ro"],
+    },
+    Api: { image: "example/api", expose: [81] },
+    the_db: { image: "postgres:18", networks: ["back"] },
+  };
+  expect(converted({ services }, { "a.conf": "server Api:81;" }).said).not.toMatch(/name is|old name|for development/);
+});
+
+it("a build whose context is missing is named", () => {
+  expect(converted({ services: { web: { build: "api" } } }).said).toContain("api/Dockerfile does not exist");
+});
+
+it("mounted Go code keeps a .env when that file is also its env_file", () => {
+  const files = { Dockerfile: "FROM scratch\nWORKDIR /srv\n", "go.mod": "github.com/joho/godotenv v1", ".env": "A=b" };
+  const services = { web: { ...web, env_file: ".env", volumes: [".:/srv"] } };
+  expect(converted({ services }, files).web).toMatchObject({
+    env: { A: "b" },
+    config: { "/srv/.env": "# The values are in env." },
+  });
+});
+
+it.each([
+  [["80:80"], { port: 80, ownService: true }],
+  [["80:80", "4317:4317"], { port: 80, ports: [4317] }],
+])("with %j and a port for other services, the load balancer has %j", (ports, expose) => {
+  expect(converted({ services: { web: { build: ".", ports, expose: [4317] } } }).web["expose"]).toEqual(expose);
+});
+
+it("a shell's nested $( is escaped, as Kubernetes would skip to the first closing bracket", () => {
+  const command = ["sh", "-c", "serve -w $$((2 * $$(nproc))) $$HOME"];
+  expect(converted({ services: { web: { ...web, command } } }).web["args"]).toEqual([
+    "sh",
+    "-c",
+    "serve -w $$((2 * $$(nproc))) $HOME",
+  ]);
+});
+
+it("a server that is set to its own name has it as its hostname", () => {
+  const services = { web: { image: "example/web", environment: { MASTER_HOST: "web" } } };
+  expect(converted({ services }).web["pod"]).toEqual({ hostname: "web" });
 });

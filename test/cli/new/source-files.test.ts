@@ -117,7 +117,7 @@ it("a long key keeps its length, and replaced values are named unless a database
 });
 
 it.each([
-  [["4000", "5005"], [], { port: 4000 }],
+  [["4000", "5005"], [], { port: 4000, ownService: true }],
   [[{ target: 4000 }], [], { port: 4000 }],
   [["127.0.0.1::4000", "5005"], [], undefined],
   [["4000"], ["80:80"], undefined],

@@ -16,5 +16,8 @@ export function wordsOf(command: Typed | undefined): string[] | undefined {
   return words;
 }
 
-/** Escapes a string for Kubernetes, which expands `$(NAME)` to a variable's value and `$$` to a dollar sign. */
-export const literal = (text: string) => text.replace(/\$(?=\$|\([A-Za-z_][\w.-]*\))/g, () => "$$");
+/**
+ * Escapes a string for Kubernetes, which expands `$(NAME)` to a variable's value and `$$` to a dollar sign. It expands nothing between any other
+ * `$(` and the next `)`, so that is escaped too.
+ */
+export const literal = (text: string) => text.replace(/\$(?=[$(])/g, () => "$$");

@@ -101,9 +101,9 @@ function startsOwnProgram({ keys, image: facts }: ComposeService, image: string 
   return isOwn && !paths.some((path) => path.startsWith("/docker-entrypoint."));
 }
 
-/** Whether the configuration of nginx lets its workers run as root, as for a socket of another service. */
+/** Whether nginx runs its workers as root, as for a socket of another service, or reads a TLS key, which usually only root can. */
 function asksForRoot(service: ComposeService, files: ProjectFiles): boolean {
-  return configTexts(service, files).some((text) => /^\s*user\s+root\b.*;/m.test(text));
+  return configTexts(service, files).some((text) => /^\s*(user\s+root|ssl_certificate_key)\b.*;/m.test(text));
 }
 
 function reportUnknown({ name }: ComposeService, user: string, report: Report): void {

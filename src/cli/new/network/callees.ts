@@ -9,7 +9,12 @@ export function calleesOf(service: ComposeService, app: App): string[] {
   return app.services
     .filter((other) => callees.has(other.name) && !app.jobs.has(other.name))
     .flatMap((other) => {
-      if (other.label !== other.name.toLowerCase() && !namesOther(service, other, app.environments.get(name)))
+      // Built code is searched for the name.
+      if (
+        !app.builds.has(name) &&
+        other.label !== other.name.toLowerCase() &&
+        !namesOther(service, other, app.environments.get(name))
+      )
         app.report(
           ["services", name, "depends_on"],
           `${other.name} has the name ${other.label} here; if the image of {} uses the old name, set the new one in env`,

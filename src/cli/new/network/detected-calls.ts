@@ -9,7 +9,7 @@ export type Environments = ReadonlyMap<string, ServiceEnvironment>;
 
 /** Variables whose value is a host, or several. */
 const hostVariable = /host|server|addr|url|uri|endpoint|node|seed/i;
-const hostOption = /^(-h|--?[\w-]*host)$/;
+const hostOption = /^(-h|--?[\w-]*host|\S*\bwait-for[\w.-]*)$/;
 const isPort = (word = ""): boolean => /^\d{2,5}$/.test(word);
 const separators = /([,;\s]+)/;
 /** A word of a shell's script. */
@@ -157,7 +157,7 @@ export function wordsWithLabels(
 
 /** Hostnames in a file that do not resolve in the stack, each with the stack's own. */
 export function lostHosts(text: string, services: readonly ComposeService[]): [string, string][] {
-  return otherNames(services).filter(([host]) => names(text, host, false));
+  return otherNames(services).filter(([host, label]) => host.toLowerCase() !== label && names(text, host, false));
 }
 
 export const hasAddress = (text: string, host: string): boolean => addressesOf(host).test(text);

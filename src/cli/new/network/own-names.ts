@@ -12,7 +12,7 @@ export function isSelfAddressed(service: ComposeService, environment: ServiceEnv
   const isDatabase = isForPrograms(environment?.image) && !/kafka/.test(environment?.image ?? "");
   const isUsed = (host: string, text: string) =>
     new RegExp(`(listen|bind)[\\w.-]*[= ](\\S*[/,=])?${escaped(host)}(?![\\w.-])`, "i").test(text) ||
-    (!isDatabase && hasAddress(text, host));
+    (!isDatabase && (hasAddress(text, host) || new RegExp(`^\\w*(host|addr)\\w*=${escaped(host)}$`, "i").test(text)));
   return (
     replicasOf(service.keys) === undefined && service.hosts.some((host) => strings.some((text) => isUsed(host, text)))
   );

@@ -5,7 +5,7 @@ config:
       image: coredns/coredns:1.13
       port: 53
       ports: { tcp-53: 53, udp-53: 53/UDP, tcp-9153: 9153 }
-      expose: { port: 53, ports: [53/UDP] }
+      expose: { port: 53, ports: [53/UDP], ownService: true }
       args: [-conf, /Corefile]
       config: { /Corefile: ". { forward . 192.0.2.53 }" }
     relay:
@@ -25,7 +25,7 @@ config:
       port: 5672
     backup:
       image: mysql:8.4
-      command: [sh, -c, mysqldump -h mysql -p"$MYSQL_PWD" blog > /dumps/$(date +%u).sql]
+      command: [sh, -c, mysqldump -h mysql -p"$MYSQL_PWD" blog > /dumps/$$(date +%u).sql]
       secrets: { generated: { MYSQL_PWD: backup/pwd } }
       volumes: { dumps: { mountPath: /dumps, storageGiB: 10 } }
       user: 1000:1000
