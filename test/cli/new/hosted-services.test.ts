@@ -39,6 +39,7 @@ it.each([
 it.each([
   ["MAX_TOKENS", "4096"],
   ["PRIVATE_KEY", "/run/keys/Shop1.pem"],
+  ["GOOGLE_APPLICATION_CREDENTIALS", "keys/shop.json"],
   ["CLUSTER_ID", word],
 ])("%s: %s in the Compose file is a setting", (name, value) => {
   const { sections } = converted({ environment: { [name]: value } });
@@ -106,7 +107,11 @@ it.each([{ environment: { MODEL: "http://host.docker.internal:11434" } }, { extr
 
 it("a key that .dockerignore keeps out of the image comes by its mount", () => {
   const key = "-----BEGIN PRIVATE KEY-----\n";
-  const files = { Dockerfile: "FROM scratch\nWORKDIR /srv\nCOPY . .\n", "keys/a.pem": key, ".dockerignore": "keys\n" };
+  const files = {
+    Dockerfile: "FROM scratch\nWORKDIR /srv\nCOPY . .\n",
+    "keys/a.pem": key,
+    ".dockerignore": "keys/*\n",
+  };
   const keys = { volumes: ["./keys:/srv/keys:ro"] };
   expect(converted(keys, files).secrets).toEqual({ 'services.web.secrets.files["/srv/keys/a.pem"]': key });
   expect(converted(keys, { ...files, ".dockerignore": "" }).secrets).toEqual({});
@@ -152,9 +157,12 @@ it.each([
 });
 
 it("a heap in .env sets the memory limit, also next to a password", () => {
-  const files = { ".env": "JAVA_OPTS=-Xmx6g -XX:G1MixedGCCountTarget=8\nAUTH=basic\nMORE=-Xmx8g ?password=hunter22" };
+  const files = {
+    ".env":
+      "JAVA_OPTS=-Xmx6g -XX:G1MixedGCCountTarget=8\nWEBHOOK_URL=https://example.org/\nMORE=-Xmx8g ?password=hunter22",
+  };
   expect(valueAt(converted({ env_file: ".env" }, files).sections, ["services", "web"])).toMatchObject({
-    env: { JAVA_OPTS: "-Xmx6g -XX:G1MixedGCCountTarget=8", AUTH: "basic" },
+    env: { JAVA_OPTS: "-Xmx6g -XX:G1MixedGCCountTarget=8", WEBHOOK_URL: "https://example.org/" },
     resources: { memoryLimitMiB: 12_288 },
   });
 });

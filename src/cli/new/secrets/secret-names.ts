@@ -7,7 +7,7 @@ const secretName =
 const noSecret =
   /_(file|path|url|uri|ttl|expir\w*|length|min|max|enabled|type|name|id|algorithm|host(name)?|issuer|audience)$|^allow_|public/i;
 /** Switches, short numbers and paths are settings, regardless of the variable's name. */
-const setting = /^(true|false|yes|no|on|off|\d{1,3}|\/.*)$/i;
+const setting = /^(true|false|yes|no|on|off|\d{1,3}|\.{0,2}\/.*|[\w./-]+\.(json|pem))$/i;
 /** One key in 64 starts like a path. */
 const base64 = /^(?=.*\d)(?=.*[A-Z])[A-Za-z0-9+/]{32,}={0,2}$/;
 /** A number or a duration under a name that goes on after the secret, such as `TOKEN_LIFETIME=15m`. */
@@ -45,7 +45,7 @@ export function secretPart(name: string, value: string): string | undefined {
 /** Whether a value of an env file must stay out of the stack file, although its name is not that of a secret. */
 export const isPrivate = (name: string, value: string): boolean =>
   credentials.test(value) ||
-  (value.length >= 20 && !/^-\w/.test(value) && !/_id$|public/i.test(name) && secretPart(name, value) !== undefined);
+  (value.length >= 32 && !/^-\w/.test(value) && !/_id$|public/i.test(name) && secretPart(name, value) !== undefined);
 
 /** Whether a name is that of a key that others issue, or of the password for a server. `API_KEY` alone is often the app's own. */
 export const isForOutside = (name: string): boolean =>

@@ -243,8 +243,8 @@ function isSkipped(
   const isCopied = copied.includes(between(".", source, files));
   const isIgnored = ignoredBy(keys, files);
   // Keys and data are kept out of the image, and only come by the mount.
-  if (isCopied && isIgnored(source) && ownFiles(files, [source]).every((path) => isIgnored(path) && !isProgram(path)))
-    return false;
+  const inside = isCopied && files.names(source) !== undefined ? ownFiles(files, [source]) : [];
+  if (inside.length > 0 && inside.every((path) => isIgnored(path) && !isProgram(path))) return false;
   if (files.text(source) === undefined && !source.startsWith("/") && copied.length > 0) {
     const what = isCopied ? "its files" : `only ${copied.join(", ")}`;
     const copy = copies.some(({ isAppended }) => isAppended === true)
