@@ -4,7 +4,7 @@
 # writes to. `memoryMiB`: memory that it needs at least; of a fixed Java heap, 1.5 times its size. `internal`: a database, whose published
 # ports are for developers. `tmp: image`: it reads its own files in /tmp. `outbound`: ports on the internet that it needs for its purpose.
 # `probes: false`: no port is open at all times. `capabilities`: file capabilities of its program, which its history may not show.
-# A row also holds for the same name in another registry.
+# `portVariable`: must be set to its port, as it would choose another in a pod. A row also holds for the same name in another registry.
 ghcr.io/immich-app/postgres: { port: 5432, user: "999:999", data: [/var/lib/postgresql] }
 cassandra: { port: 9042, user: "999:999", data: [/var/lib/cassandra], internal: true, memoryMiB: 4096 }
 cockroachdb/cockroach: { internal: true }
@@ -36,7 +36,8 @@ solidnerd/bookstack:
   { port: 8080, user: "33:33", data: [/var/www/bookstack/public/uploads, /var/www/bookstack/storage/uploads] }
 invoiceninja/invoiceninja-octane: { user: "999:999", data: [/app/storage] }
 kimai/kimai2: { port: 8001, user: root, data: [/opt/kimai/var/data, /opt/kimai/var/plugins] }
-dpage/pgadmin4: { port: 80, data: [/var/lib/pgadmin] }
+# Without privilege escalation it moves to 8080: pkg/docker/entrypoint.sh of its version 9.17.
+dpage/pgadmin4: { port: 80, portVariable: PGADMIN_LISTEN_PORT, data: [/var/lib/pgadmin] }
 gitea/gitea: { port: 3000, user: root, data: [/data] }
 gitlab/gitlab-ce: { port: 80, data: [/etc/gitlab, /var/opt/gitlab], memoryMiB: 8192 }
 jenkins/jenkins: { port: 8080, data: [/var/jenkins_home] }

@@ -167,13 +167,15 @@ const slim: FrameworkApp = {
     ),
   files: {
     "public/.htaccess": "RewriteEngine On\nRewriteCond %{REQUEST_FILENAME} !-f\nRewriteRule ^ index.php [QSA,L]\n",
+    "public/uploads/letters/.gitkeep": "",
     "public/index.php": `<?php
 require "Slim/autoload.php";
 $app = new Slim\\App();
 $app->map(["GET", "POST"], "/notes", function ($request, $response) {
     $db = new PDO("pgsql:host=" . getenv("DB_HOST"), "postgres", getenv("DB_PASSWORD"));
     $db->exec("CREATE TABLE IF NOT EXISTS notes (text text)");
-    if ($request->isPost()) $db->prepare("INSERT INTO notes VALUES (?)")->execute([$request->getParam("text")]);
+    $isWritable = file_put_contents("cache", "a") && file_put_contents("uploads/letters/first", "a");
+    if ($request->isPost() && $isWritable) $db->prepare("INSERT INTO notes VALUES (?)")->execute([$request->getParam("text")]);
     return $response->write("notes:" . implode(",", $db->query("SELECT text FROM notes")->fetchAll(PDO::FETCH_COLUMN)));
 });
 $app->run();

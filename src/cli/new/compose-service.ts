@@ -98,7 +98,10 @@ export function translateService(service: ComposeService, app: App): TranslatedS
   const environments = app.secrets.services.get(name);
   const here = (strings: Readonly<Record<string, string>> = {}) =>
     Object.fromEntries(Object.entries(strings).map(([key, text]) => [key, withLabels(text, key, app.services)]));
-  const env = { ...ownDataDirectory(service), ...here(environments?.env) };
+  const { portVariable } = publicImageFacts(publicImage(keys, app.files));
+  const port = app.ports.get(name)?.[0]?.number;
+  const ofPort = portVariable === undefined || port === undefined ? {} : { [portVariable]: String(port) };
+  const env = { ...ownDataDirectory(service), ...ofPort, ...here(environments?.env) };
   const [kept, generated = {}] = [here(environments?.kept), environments?.generated];
   reportDropped(service, app.report);
   reportLogins(service, served["expose"] !== undefined, app);

@@ -9,6 +9,7 @@ import { dockerfileOf } from "./images/builds.ts";
 import { variablesOf } from "./images/dockerfile.ts";
 import { isOwnCode } from "./network/call-graph.ts";
 import { withLabels } from "./network/detected-calls.ts";
+import { withoutDockerHost } from "./network/docker-host.ts";
 import { withoutLoopback } from "./network/loopback.ts";
 import { dockerfilePorts } from "./network/ports.ts";
 import type { ServiceEnvironment } from "./secrets/plan-secrets.ts";
@@ -33,7 +34,8 @@ export function forContainer(
     ...withoutKeys(environment.values, ...ofImage.filter((key) => isForHost && !isWritten(key, service))),
     ...inFile,
   };
-  const values = withoutLoopback(isForHost ? matchingDockerfile(merged, service, context) : merged, service, context);
+  const matched = isForHost ? matchingDockerfile(merged, service, context) : merged;
+  const values = withoutLoopback(withoutDockerHost(matched, services), service, context);
   // Variables override the addresses of the code's own .env that are wrong here.
   for (const [key, value] of Object.entries(inFile))
     if (withLabels(values[key] ?? "", key, services) === value) delete values[key];

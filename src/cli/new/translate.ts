@@ -181,7 +181,7 @@ export function translateCompose(compose: ComposeFile, files: ProjectFiles, resp
   } = buildsOf(services, {
     directory,
     declared: content["secrets"],
-    codeOf: (service) => codeKeysOf(service, users.get(service.name)?.user, directory),
+    codeOf: (service) => codeKeysOf(service, users.get(service.name)?.user, directory, files),
     platforms: responses.platforms ?? [],
     report,
     isSecret: (name, value) =>

@@ -101,7 +101,7 @@ it.each([
 it.each([{ environment: { MODEL: "http://host.docker.internal:11434" } }, { extra_hosts: { here: "host-gateway" } }])(
   "Docker's name for the machine in %j is named",
   (keys) => {
-    expect(converted(keys).said).toContain("Docker's name for this machine does not resolve in web");
+    expect(converted(keys).said).toContain("web cannot reach this machine at Docker's address");
   },
 );
 
@@ -174,4 +174,22 @@ it("a connection string of the shell stays out of the stack file, and its databa
   const { sections, secrets } = imported({ "compose.yaml": JSON.stringify({ services }) }, ".", "dev", shell);
   expect(JSON.stringify(sections)).not.toContain("hunter2");
   expect(secrets["services.db.secrets.env.POSTGRES_PASSWORD"]).toBe("hunter22");
+});
+
+it("the machine's address at a service's published port becomes that service", () => {
+  const environment = { DB_HOST: "host.docker.internal", DB_PORT: "5433", URL: "postgres://172.17.0.1:5433/shop" };
+  const { sections, said } = converted({ environment }, {}, { db: { image: "postgres:18", ports: ["5433:5432"] } });
+  expect(valueAt(sections, ["services", "web", "env"])).toEqual({
+    DB_HOST: "db",
+    DB_PORT: "5432",
+    URL: "postgres://db:5432/shop",
+  });
+  expect(said).not.toContain("Docker's address");
+});
+
+it.each([
+  ['connect("mongodb://172.17.0.1:27017")', true],
+  ['# connect("172.17.0.1")\nconnect("172.17.0.12")', false],
+])("code with %j is named for the machine's address: %s", (code, isNamed) => {
+  expect(converted({}, { "app.py": code }).said.includes("address of this machine is in app.py")).toBe(isNamed);
 });

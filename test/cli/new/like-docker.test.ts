@@ -546,3 +546,26 @@ it("a server that is set to its own name has it as its hostname", () => {
   const services = { web: { image: "example/web", environment: { MASTER_HOST: "web" } } };
   expect(converted({ services }).web["pod"]).toEqual({ hostname: "web" });
 });
+
+it.each([
+  [{}, "80"],
+  [{ PGADMIN_LISTEN_PORT: "5050" }, "5050"],
+])("pgAdmin with %j listens at %s, also without privilege escalation", (environment, port) => {
+  const services = { web: { image: "dpage/pgadmin4", ports: ["5050:80"], environment } };
+  expect(converted({ services }).web["env"]).toEqual({ PGADMIN_LISTEN_PORT: port });
+});
+
+it.each([
+  ["", ["COPY --chown=www-data:www-data html /var/www/html"]],
+  ["COPY html /var/www/html", ['RUN ["chown","-R","www-data:www-data","/var/www/html"]']],
+  ["COPY --chown=33 html /var/www/html", undefined],
+])("PHP can write to mounted code whose Dockerfile has %j, and keeps its uploads", (line, append) => {
+  const { sections } = imported({
+    Dockerfile: `FROM php:8-apache\nRUN true\nUSER root\n${line}`,
+    "compose.yaml": JSON.stringify({ services: { web: { ...web, volumes: ["./html:/var/www/html"] } } }),
+    "html/index.php": "",
+    "html/uploads/letters/.gitkeep": "",
+  });
+  expect(valueAt(sections, ["images", "builds", "web", "append"])).toEqual(append);
+  expect(JSON.stringify(sections)).toContain('"mountPath":"/var/www/html/uploads"');
+});

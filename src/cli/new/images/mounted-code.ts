@@ -1,4 +1,5 @@
 import { basename, join } from "node:path/posix";
+import { nameInTable } from "../../../plan/images/index.ts";
 import type { ComposeService, ProjectFiles } from "../app.ts";
 import { envFilesOf } from "../compose/compose-environment.ts";
 import { pairsOf, type TypedMap } from "../compose/compose-file.ts";
@@ -11,7 +12,7 @@ import { isOwnCode } from "../network/call-graph.ts";
 import { isSecret } from "../secrets/secret-names.ts";
 import { isProgram } from "../source-files.ts";
 import { isEmpty } from "../volumes/compose-claims.ts";
-import { readBuild } from "./builds.ts";
+import { dockerfileOf, publicImage, readBuild } from "./builds.ts";
 import { copiedTo } from "./built-image.ts";
 
 type Directory = Mount & { readonly source: string };
@@ -87,21 +88,28 @@ function hasOtherValues(path: string, keys: TypedMap, files: ProjectFiles): bool
  * @param directory that of the Compose file, relative to the project
  */
 export function codeKeysOf(
-  { keys, image }: ComposeService,
+  service: ComposeService,
   user: string | undefined,
   directory: string,
+  files: ProjectFiles,
 ): { readonly append: string[]; readonly contexts: Record<string, string> } {
+  const { keys, image } = service;
   const { context = "." } = readBuild(keys) ?? {};
   const contexts: Record<string, string> = {};
-  const owner = user === undefined || user === "root" ? [] : [`--chown=${user}`];
-  const append = (image?.built?.copies ?? [])
-    .filter(({ isAppended }) => isAppended === true)
-    .map(({ sources: [source = "."], destination }) => {
-      const outside = source.startsWith("..") ? labelOf(`code${destination}`) : undefined;
-      if (outside !== undefined) contexts[outside] = fromStack(directory, join(context, source));
-      const paths = [outside === undefined ? source : ".", destination];
-      const words = paths.some((path) => /\s/.test(path)) ? [JSON.stringify(paths)] : paths;
-      return ["COPY", ...(outside === undefined ? [] : [`--from=${outside}`]), ...owner, ...words].join(" ");
-    });
-  return { append: [...append, ...(image?.built?.steps ?? [])], contexts };
+  // PHP's servers start as root, but run the code as another user.
+  const isPhp = user === "root" && image?.user === "root" && nameInTable(publicImage(keys, files) ?? "") === "php";
+  const writer = isPhp ? "www-data:www-data" : user;
+  const owner = writer === undefined || writer === "root" ? [] : [`--chown=${writer}`];
+  const appended = (image?.built?.copies ?? []).filter(({ isAppended }) => isAppended === true);
+  const others = (isPhp && !dockerfileOf(keys, files).includes("chown") ? writableCode(service, files) : [])
+    .filter(({ target }) => !appended.some(({ destination }) => destination === target))
+    .map(({ target }) => `RUN ${JSON.stringify(["chown", "-R", writer, target])}`);
+  const append = appended.map(({ sources: [source = "."], destination }) => {
+    const outside = source.startsWith("..") ? labelOf(`code${destination}`) : undefined;
+    if (outside !== undefined) contexts[outside] = fromStack(directory, join(context, source));
+    const paths = [outside === undefined ? source : ".", destination];
+    const words = paths.some((path) => /\s/.test(path)) ? [JSON.stringify(paths)] : paths;
+    return ["COPY", ...(outside === undefined ? [] : [`--from=${outside}`]), ...owner, ...words].join(" ");
+  });
+  return { append: [...others, ...append, ...(image?.built?.steps ?? [])], contexts };
 }

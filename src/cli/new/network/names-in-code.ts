@@ -4,8 +4,9 @@ import { between } from "../compose/compose-paths.ts";
 import { readEnvFile } from "../compose/env-file.ts";
 import { readBuild } from "../images/builds.ts";
 import { labelOf } from "../label-names.ts";
-import { isComposeName, ownFiles } from "../source-files.ts";
+import { isComposeName, isProgram, ownFiles, withoutComments } from "../source-files.ts";
 import { escaped, hasAddress, isDefaultName } from "./detected-calls.ts";
+import { dockerHost } from "./docker-host.ts";
 
 export interface BuiltFile {
   readonly path: string;
@@ -32,7 +33,7 @@ export function withNamesOfCode(services: readonly ComposeService[], files: Proj
   });
 }
 
-/** Reports the files of built code that have another hostname of a service than its one here. */
+/** Reports the files of built code that have another hostname of a service than its one here, or the machine's. */
 export function reportNamesInCode(app: App): void {
   const { services, files, report } = app;
   const texts = builtFiles(services, files).map((file) => (isEnvFile(file.path) ? withoutOverridden(file, app) : file));
@@ -42,6 +43,15 @@ export function reportNamesInCode(app: App): void {
       if (path !== undefined)
         report(["services", name], `${path} contains ${host}, whose name is ${label} here; change it in the file`);
     }
+  for (const { path, text } of texts.filter(
+    (file) => isProgram(file.path) || /\.(properties|ya?ml|json|conf)$/.test(file.path),
+  ))
+    if (dockerHost.test(withoutComments(text)))
+      report(
+        [],
+        "Docker's address of this machine is in {}, and pods cannot reach it; if it is used: write the name of the service that is meant",
+        path,
+      );
 }
 
 /** An env file without the lines for which each service that is built with it has a variable. */

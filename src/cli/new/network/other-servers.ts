@@ -3,6 +3,8 @@ import type { App } from "../compose-service.ts";
 import { dotenvOf } from "../compose/compose-environment.ts";
 import type { Variables } from "../compose/variables.ts";
 import { isForPrograms, portByName } from "../images/image-ports.ts";
+import { commandOf } from "./detected-calls.ts";
+import { dockerHost } from "./docker-host.ts";
 
 /** A server outside the stack, whose address is in a variable. */
 export interface OtherServer {
@@ -13,7 +15,7 @@ export interface OtherServer {
   readonly isNeeded: boolean;
 }
 
-const ofMachine = /^(localhost|127\.[\d.]+|0\.0\.0\.0)$|\.(localhost|docker\.internal)$/;
+const ofMachine = /^(localhost|127\.[\d.]+|0\.0\.0\.0)$|\.localhost$/;
 const resolvable = /^([\w-]+\.)+(?!local$)[a-z]{2,}$|^\d+(\.\d+){3}$/;
 /** `postgres://shop@db.example.org`, `kafka.example.org:9092`, and SQL Server's `db.example.org,1433`. */
 const address = /(?:(?<![\w+])([\w+]+):\/\/(?:[^\s,]*@)?|(?<![\w.@/-]))([\w.-]+)(?:[:,](\d{2,5})(?![\w.@]))?/gi;
@@ -35,7 +37,8 @@ export function otherServers(service: ComposeService, app: App): OtherServer[] {
   return Object.entries(values).flatMap(([variable, value]) =>
     [...value.matchAll(address)].flatMap(([, scheme, host = "", written]) => {
       const isHost = host === value && hostVariable.test(variable);
-      if (own.includes(host.toLowerCase()) || ofMachine.test(host) || ofClients.test(variable)) return [];
+      if (own.includes(host.toLowerCase()) || ofMachine.test(host) || dockerHost.test(host) || ofClients.test(variable))
+        return [];
       if (!isHost && (scheme ?? written) === undefined) return [];
       const given = isHost ? values[variable.replace(/(HOST(NAME)?|SERVER)$/, "PORT")] : written;
       const product = isHost
@@ -49,6 +52,13 @@ export function otherServers(service: ComposeService, app: App): OtherServer[] {
   );
 }
 
-/** Whether a service has a name for the machine that runs Docker. */
-export const usesMachine = (service: ComposeService, app: App): boolean =>
-  /host-gateway|\.docker\.internal\b/.test(JSON.stringify([service.keys["extra_hosts"], settingsOf(service, app)]));
+/** Whether a service's settings have an address of the machine that runs Docker. */
+export function usesMachine(service: ComposeService, app: App): boolean {
+  const text = JSON.stringify([
+    service.keys["extra_hosts"],
+    service.strings,
+    commandOf(service),
+    settingsOf(service, app),
+  ]);
+  return text.includes("host-gateway") || dockerHost.test(text);
+}

@@ -45,7 +45,7 @@ export function outboundOf(service: ComposeService, app: App): object[] {
   if (usesMachine(service, app))
     report(
       ["services", name],
-      "Docker's name for this machine does not resolve in {}; if a server runs there: set its address instead, and allow it in outbound",
+      "{} cannot reach this machine at Docker's address for it; instead, set the name of the service that is meant, or a server's address and outbound",
       name,
     );
   if (isOpen) {

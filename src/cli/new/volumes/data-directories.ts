@@ -13,6 +13,8 @@ import { canCopy } from "./image-files.ts";
 
 /** Names of directories that a repository keeps, by a placeholder, for the files of users. */
 const forData = /^(uploads?|media|storage|data)$/;
+/** Bounds the search among many uploads. */
+const maxBelow = 50;
 
 /**
  * Adds the mounts for data that Docker keeps without one: among mounted code, which here comes from the image, and in the container's own
@@ -41,7 +43,7 @@ function amongCode(
   return writableCode(service, files).flatMap(({ source, target }) => {
     const found = (files.names(source) ?? [])
       .map((name) => join(source, name))
-      .filter((path) => forData.test(basename(path)) && files.names(path)?.some((name) => placeholder.test(name)));
+      .filter((path) => forData.test(basename(path)) && hasPlaceholder(path, files));
     const isBelow = uploads?.startsWith("/") === false && !relative(source, dirname(uploads)).startsWith("..");
     return [...new Set([...found, ...(isBelow ? [uploads] : [])])].flatMap((path) => {
       const mount = { source: `./${path}`, target: join(target, relative(source, path)) };
@@ -50,6 +52,14 @@ function amongCode(
       return canCopy(service, files) ? { ...mount, source: `${labelOf(path)}.among-code` } : [];
     });
   });
+}
+
+/** In a directory, or in one directly below it. */
+function hasPlaceholder(directory: string, files: ProjectFiles): boolean {
+  const names = files.names(directory) ?? [];
+  return [...names, ...names.slice(0, maxBelow).flatMap((name) => files.names(join(directory, name)) ?? [])].some(
+    (name) => placeholder.test(name),
+  );
 }
 
 /** Whether the settings of a Dockerfile name /data, to which it copies nothing. */
