@@ -1,5 +1,5 @@
 import type { ServiceEnvironment } from "./plan-secrets.ts";
-import { type SecretClassifier, type SecretSources } from "./secret-classifier.ts";
+import type { SecretClassifier, SecretSources } from "./secret-classifier.ts";
 import { isDatabaseVariable, isMark, isOfConnection } from "./secret-names.ts";
 import { wordEnd } from "./spans.ts";
 
