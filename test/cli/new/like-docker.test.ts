@@ -556,7 +556,7 @@ it.each([
 });
 
 it.each([
-  ["", ["COPY --chown=www-data:www-data html /var/www/html"]],
+  ["", ["COPY --chown=www-data:www-data html /var/www/html", 'RUN ["chown","www-data:www-data","/var/www/html"]']],
   ["COPY html /var/www/html", ['RUN ["chown","-R","www-data:www-data","/var/www/html"]']],
   ["COPY --chown=33 html /var/www/html", undefined],
 ])("PHP can write to mounted code whose Dockerfile has %j, and keeps its uploads", (line, append) => {

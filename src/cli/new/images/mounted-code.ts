@@ -101,9 +101,12 @@ export function codeKeysOf(
   const writer = isPhp ? "www-data:www-data" : user;
   const owner = writer === undefined || writer === "root" ? [] : [`--chown=${writer}`];
   const appended = (image?.built?.copies ?? []).filter(({ isAppended }) => isAppended === true);
-  const others = (isPhp && !dockerfileOf(keys, files).includes("chown") ? writableCode(service, files) : [])
-    .filter(({ target }) => !appended.some(({ destination }) => destination === target))
-    .map(({ target }) => `RUN ${JSON.stringify(["chown", "-R", writer, target])}`);
+  // COPY leaves the owner of a directory that exists.
+  const owners = (isPhp ? writableCode(service, files) : []).flatMap(({ target }) => {
+    const isAppended = appended.some(({ destination }) => destination === target);
+    if (!isAppended && dockerfileOf(keys, files).includes("chown")) return [];
+    return `RUN ${JSON.stringify(["chown", ...(isAppended ? [] : ["-R"]), writer, target])}`;
+  });
   const append = appended.map(({ sources: [source = "."], destination }) => {
     const outside = source.startsWith("..") ? labelOf(`code${destination}`) : undefined;
     if (outside !== undefined) contexts[outside] = fromStack(directory, join(context, source));
@@ -111,5 +114,5 @@ export function codeKeysOf(
     const words = paths.some((path) => /\s/.test(path)) ? [JSON.stringify(paths)] : paths;
     return ["COPY", ...(outside === undefined ? [] : [`--from=${outside}`]), ...owner, ...words].join(" ");
   });
-  return { append: [...others, ...append, ...(image?.built?.steps ?? [])], contexts };
+  return { append: [...append, ...owners, ...(image?.built?.steps ?? [])], contexts };
 }
