@@ -280,7 +280,7 @@ describe("an invalid configuration", () => {
       "unknown key without a close match",
       withService({ expose: { port: 80, colour: "red" } }),
       [
-        "quorum:services.shop.expose.colour is not a known key; remove it, or use one of port, hostname, loadBalancerClass, address, annotations, ports",
+        "quorum:services.shop.expose.colour is not a known key; remove it, or use one of port, hostname, loadBalancerClass, address, annotations, ports, ownService",
       ],
     ],
     [
