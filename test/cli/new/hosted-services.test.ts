@@ -193,3 +193,11 @@ it.each([
 ])("code with %j is named for the machine's address: %s", (code, isNamed) => {
   expect(converted({}, { "app.py": code }).said.includes("address of this machine is in app.py")).toBe(isNamed);
 });
+
+it("a service without a network outside is still told of the servers that it lacks", () => {
+  const environment = { URL: "postgres://db.example.org/shop", MODEL: "http://host.docker.internal:11434" };
+  const { ports, said } = converted({ environment, network_mode: "none" });
+  expect(ports).toBeUndefined();
+  expect(said).toContain("lacks the server in URL of web");
+  expect(said).toContain("web cannot reach this machine");
+});

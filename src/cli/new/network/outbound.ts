@@ -23,18 +23,12 @@ export function outboundOf(service: ComposeService, app: App): object[] {
   const declared = isTypedMap(content["networks"]) ? content["networks"] : {};
   const networks = networksOf(keys).map((network) => declared[network]);
   const isInternal = networks.length > 0 && networks.every((item) => isTypedMap(item) && item["internal"] === "true");
-  if (isInternal || keys["network_mode"] === "none") return [];
+  const isClosed = isInternal || keys["network_mode"] === "none";
   const { Entrypoint, Cmd } = service.image?.built?.own ?? {};
   const isInstalling = installs.test(
     [keys["entrypoint"] ?? Entrypoint, keys["command"] ?? Cmd].flatMap(stringsOf).join(" "),
   );
-  if (isInstalling)
-    report(
-      ["services", name, "command"],
-      "{} installs packages when it starts, which requires internet access; build an image with them",
-      name,
-    );
-  const isOpen = (isInstalling || isOwnCode(service, files)) && !isProduction(stack);
+  const isOpen = !isClosed && (isInstalling || isOwnCode(service, files)) && !isProduction(stack);
   const servers = otherServers(service, app);
   for (const { variable } of servers.filter(({ isNeeded, port }) => isNeeded && (!isOpen || port === undefined)))
     report(
@@ -46,6 +40,13 @@ export function outboundOf(service: ComposeService, app: App): object[] {
     report(
       ["services", name],
       "{} cannot reach this machine at Docker's address for it; instead, set the name of the service that is meant, or a server's address and outbound",
+      name,
+    );
+  if (isClosed) return [];
+  if (isInstalling)
+    report(
+      ["services", name, "command"],
+      "{} installs packages when it starts, which requires internet access; build an image with them",
       name,
     );
   if (isOpen) {
