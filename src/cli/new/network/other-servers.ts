@@ -4,7 +4,7 @@ import { dotenvOf } from "../compose/compose-environment.ts";
 import type { Variables } from "../compose/variables.ts";
 import { isForPrograms, portByName } from "../images/image-ports.ts";
 import { commandOf } from "./detected-calls.ts";
-import { dockerHost } from "./docker-host.ts";
+import { dockerHost, portKeyOf } from "./docker-host.ts";
 
 /** A server outside the stack, whose address is in a variable. */
 export interface OtherServer {
@@ -40,7 +40,7 @@ export function otherServers(service: ComposeService, app: App): OtherServer[] {
       if (own.includes(host.toLowerCase()) || ofMachine.test(host) || dockerHost.test(host) || ofClients.test(variable))
         return [];
       if (!isHost && (scheme ?? written) === undefined) return [];
-      const given = isHost ? values[variable.replace(/(HOST(NAME)?|SERVER)$/, "PORT")] : written;
+      const given = isHost ? values[portKeyOf(variable)] : written;
       const product = isHost
         ? variable.replace(hostVariable, "").toLowerCase()
         : databaseScheme.exec(scheme ?? "")?.[0];
