@@ -2,7 +2,7 @@
 # From three new Debian or Ubuntu servers to HTTPS, with a mesh, alerts and backups: docs/guides/rented-servers.md. The names and
 # addresses are reserved for documentation: replace them with your own.
 config:
-  quorum:edition: 3
+  quorum:edition: 4
   quorum:images:
     registry: registry.example.com
     # Pods in the apps namespace must pin the tested image by digest, as a tag can move.

@@ -30,6 +30,10 @@ export interface EditionDefaults {
   readonly restrictsOthers: boolean;
   /** Whether images are built for each platform of the nodes, even if some are linux/amd64. */
   readonly buildsForAllNodes: boolean;
+  /** Whether a key without a value is an error in a stack that extends files. Otherwise it removes the inherited value, with a warning. */
+  readonly rejectsEmptyKeys: boolean;
+  /** Whether `up` refuses every service that stays but loses its claim. Otherwise it does so only if a key without a value is the cause. */
+  readonly refusesLostClaims: boolean;
 }
 
 const first: EditionDefaults = {
@@ -47,6 +51,8 @@ const first: EditionDefaults = {
   removesKubectlFields: false,
   restrictsOthers: true,
   buildsForAllNodes: false,
+  rejectsEmptyKeys: false,
+  refusesLostClaims: false,
 };
 const second: EditionDefaults = {
   ...first,
@@ -54,25 +60,32 @@ const second: EditionDefaults = {
   containerLimits: { memoryMiB: 1024, ephemeralMiB: 2048 },
   pinsTags: true,
 };
+const third: EditionDefaults = {
+  ...second,
+  inheritsAccess: true,
+  requestsLimits: true,
+  clientsInMesh: true,
+  enforcesBackups: true,
+  drillsFiles: true,
+  waitsForStartup: true,
+  retriesMigrations: false,
+  completesLocalHosts: true,
+  removesKubectlFields: true,
+  restrictsOthers: false,
+  buildsForAllNodes: true,
+};
+const fourth: EditionDefaults = {
+  ...third,
+  rejectsEmptyKeys: true,
+  refusesLostClaims: true,
+};
 
 /** An edition never changes once it is released: a new default needs a new edition. docs/upgrading.md lists them. */
 const editions = {
   1: first,
   2: second,
-  3: {
-    ...second,
-    inheritsAccess: true,
-    requestsLimits: true,
-    clientsInMesh: true,
-    enforcesBackups: true,
-    drillsFiles: true,
-    waitsForStartup: true,
-    retriesMigrations: false,
-    completesLocalHosts: true,
-    removesKubectlFields: true,
-    restrictsOthers: false,
-    buildsForAllNodes: true,
-  },
+  3: third,
+  4: fourth,
 } as const satisfies Readonly<Record<number, EditionDefaults>>;
 
 const numbers = Object.keys(editions).map(Number);

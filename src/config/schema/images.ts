@@ -52,7 +52,7 @@ const build = mapping({
     .describe("Platform of the image. Default: that of the nodes, by the cluster record; without one linux/amd64."),
   platforms: list(platform, "platforms")
     .optional()
-    .describe("Several platforms, instead of `platform`. Default in edition 3: all that the nodes have."),
+    .describe("Several platforms, instead of `platform`. Default from edition 3 on: all that the nodes have."),
   args: strings("build arguments")
     .default({})
     .describe("Build arguments. They are visible in the image history, including encrypted ones."),

@@ -122,6 +122,6 @@ export function removesKubectlFields({ values }: PulumiConfig): boolean {
 export function kubectlFieldsLine(object: KubeObject, paths: readonly string[], isRemoved: boolean): string {
   const name = `${servingKinds.has(object.kind) ? "" : `${object.kind} `}${object.metadata.name}`;
   const them = paths.length === 1 ? "it" : "them";
-  const outcome = isRemoved ? `up removes ${them}` : `up keeps ${them}, unless quorum:edition is 3`;
+  const outcome = isRemoved ? `up removes ${them}` : `up keeps ${them}, unless quorum:edition is 3 or later`;
   return `! ${name} has ${list(paths.map((path) => shortPath(object, path)))} from kubectl; ${outcome}`;
 }
