@@ -13,7 +13,7 @@ import type { DetectedCluster } from "../plan/monitoring/scrape/index.ts";
 import { receiverPorts } from "../plan/connections/index.ts";
 import { decodeText, isMapping } from "../plan/util/index.ts";
 import { recordOf } from "../config/record-file.ts";
-import { encryptedOf, type StoredConfig, type ValuePath } from "../config/encrypted.ts";
+import { encryptedOf, encryptedStrings, type StoredConfig, type ValuePath } from "../config/encrypted.ts";
 import { secretStrings } from "../config/secret-strings.ts";
 import { fromHome } from "../config/home-path.ts";
 import { isOffline } from "../config/offline.ts";
@@ -80,6 +80,12 @@ export function loadConfig(found?: DetectedCluster): StackConfig {
 /** Encrypted values of the running stack that `loadConfig` does not return as secrets. */
 export function untrackedSecrets(): string[] {
   return secretStrings(storedConfig());
+}
+
+/** All values of the running stack that are known to be encrypted. */
+export function encryptedValues(): string[] {
+  const stored = storedConfig();
+  return stored.secretSections.flatMap((section) => encryptedStrings(stored, section) ?? []).map(({ text }) => text);
 }
 
 /** Replaces the values of the running stack; those that were secret stay so. */

@@ -17,14 +17,21 @@ export function markSecrets(
 ): pulumi.ResourceTransformation {
   if (secrets.length === 0) return () => undefined;
   const forms = secrets.flatMap(secretForms);
-  const mark = (value: unknown, path: string): unknown => {
+  const mark = (text: string): pulumi.Input<string> =>
+    forms.some((form) => text.includes(form)) ? pulumi.secret(text) : text;
+  return ({ type, props, opts }) => (appliesTo(type) ? { props: mapInputStrings(props, mark), opts } : undefined);
+}
+
+/** Changes each string of a resource's inputs but those that identify it, also in outputs. A path looks like `spec.containers[].name`. */
+export function mapInputStrings(props: object, change: (text: string, path: string) => pulumi.Input<string>): Mapping {
+  const visit = (value: unknown, path: string): unknown => {
     if (identityFields.includes(path)) return value;
-    if (typeof value === "string") return forms.some((form) => value.includes(form)) ? pulumi.secret(value) : value;
+    if (typeof value === "string") return change(value, path);
     if (pulumi.Output.isInstance(value) || value instanceof Promise)
-      return pulumi.output(value as pulumi.Input<object>).apply((known: unknown) => mark(known, path));
-    if (Array.isArray(value)) return value.map((item: unknown) => mark(item, `${path}[]`));
+      return pulumi.output(value as pulumi.Input<object>).apply((known: unknown) => visit(known, path));
+    if (Array.isArray(value)) return value.map((item: unknown) => visit(item, `${path}[]`));
     if (!isPlainMapping(value)) return value;
-    return mapValues(value, (item, key) => mark(item, path === "" ? key : `${path}.${key}`));
+    return mapValues(value, (item, key) => visit(item, path === "" ? key : `${path}.${key}`));
   };
-  return ({ type, props, opts }) => (appliesTo(type) ? { props: mark(props, "") as Mapping, opts } : undefined);
+  return visit(props, "") as Mapping;
 }

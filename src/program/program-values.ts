@@ -7,6 +7,7 @@ import {
   type Problem,
   problemAt,
   refuse,
+  withoutExpansion,
   withoutKeys,
 } from "../plan/util/index.ts";
 import type { DeployOptions, ProgramValues } from "./deploy-types.ts";
@@ -60,7 +61,7 @@ export function withProgramValues(config: StackConfig, { services = {}, jobs = {
 }
 
 function withVariables<Item extends Workload>(item: Item, key: string, values: ProgramValues): Item {
-  const env = mapValues(values.env ?? {}, (value, name) => asText(`${key}.env.${name}`, value));
+  const env = mapValues(values.env ?? {}, (value, name) => literalIfSecret(asText(`${key}.env.${name}`, value)));
   const secret = mapValues(values.secrets?.env ?? {}, (value, name) =>
     pulumi.secret(asText(`${key}.secrets.env.${name}`, value)),
   );
@@ -76,6 +77,11 @@ function withVariables<Item extends Workload>(item: Item, key: string, values: P
       generated: withoutKeys(item.secrets.generated, ...names),
     },
   };
+}
+
+/** Only a plain value can refer to other variables. */
+function literalIfSecret(value: pulumi.Output<string>): pulumi.Output<string> {
+  return value.apply(async (text) => ((await pulumi.isSecret(value)) ? withoutExpansion(text) : text));
 }
 
 function asText(key: string, value: pulumi.Input<string | number | boolean>): pulumi.Output<string> {

@@ -6,6 +6,8 @@ import { useBuiltImages } from "./built-images.ts";
 import { markRecorded } from "./cluster/cluster-record.ts";
 import { annotateDetected } from "./cluster/detected-annotation.ts";
 import type { StackContext } from "./context.ts";
+import { literalSecrets } from "./literal-secrets.ts";
+import { encryptedValues } from "./load-config.ts";
 import { markSecrets } from "./mark-secrets.ts";
 import type { CreatedServices } from "./outputs.ts";
 import type { ObjectPatches } from "./patches.ts";
@@ -37,7 +39,9 @@ export function objectTransformations(
     detected !== undefined && annotateDetected(detected),
     ...meshExclusions(context),
     useBuiltImages(context),
-    // Last, as the others read plain strings.
+    // After those that read plain strings.
     markSecrets(secrets, (type) => type.startsWith("kubernetes:")),
+    // Last, as an escaped secret is not recognized.
+    literalSecrets(encryptedValues()),
   ].filter((transformation) => transformation !== false);
 }

@@ -5,7 +5,7 @@ export { contentHash, secretHash } from "./hash.ts";
 export { parseJson } from "./json.ts";
 export { type PlanFormat, planTable } from "./plan-table.ts";
 export * from "./problems.ts";
-export { secretForms, secretIn, secretName } from "./secrets.ts";
+export { secretForms, secretIn, secretName, withoutExpansion } from "./secrets.ts";
 export { asRoot, indent, lines, prelude, putFile, shellQuote, shellText, exclusiveLockLines } from "./shell.ts";
 export * from "./subnet.ts";
 export { kindOf, UnreadableText, withoutKubeconfig } from "./unreadable.ts";

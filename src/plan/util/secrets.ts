@@ -29,3 +29,11 @@ export function secretForms(text: string): string[] {
     ...[JSON.stringify(text).slice(1, -1), encodeURIComponent(text), Buffer.from(text).toString("base64")],
   ];
 }
+
+/**
+ * Escapes a variable or an argument of a container. Kubernetes expands `$(NAME)`, converts `$$` to `$`, and corrupts a non-ASCII
+ * character after `$`; any other `$` stays as it is.
+ */
+export function withoutExpansion(text: string): string {
+  return text.replace(/\$(?=[$(]|\P{ASCII})/gu, () => "$$");
+}
