@@ -29,13 +29,15 @@ export interface ArchiveStoreParts {
   readonly mounts: readonly k8s.types.input.core.v1.VolumeMount[];
   /** Volumes of the pod, which also needs one named `work`. */
   readonly volumes: readonly k8s.types.input.core.v1.Volume[];
-  /** Copies rclone to the volume `work`; empty unless the store is an object store. */
+  /** Copies rclone and its CA certificates to the volume `work`; empty unless the store is an object store. */
   readonly initContainers: readonly Container[];
 }
 
 /** Name of the claim and of the Secret. */
 const storeName = "etcd-archives";
 const caFile = "/etc/etcd-archives/ca.crt";
+/** The public CAs in rclone's image. rclone runs in Node's image, which has none. */
+const publicCaFile = "ca-certificates.crt";
 
 /** Storage for etcd's backups, for the pod that writes them and for the restore drill. */
 export class ArchiveVolume extends pulumi.ComponentResource {
@@ -112,7 +114,7 @@ export class ArchiveVolume extends pulumi.ComponentResource {
       RCLONE_CONFIG_STORE_REGION: s3.region,
       // You create the bucket: a key that can write archives need not be able to create buckets.
       RCLONE_CONFIG_STORE_NO_CHECK_BUCKET: "true",
-      ...(own ? { RCLONE_CA_CERT: caFile } : {}),
+      ...(own ? { RCLONE_CA_CERT: caFile } : { SSL_CERT_FILE: `${etcdJobPaths.work}/${publicCaFile}` }),
     };
     const secret = (variable: string, key: string) => fromSecret(variable, secretName, key);
     const ca = { secret: { secretName, defaultMode: 0o400, items: [{ key: "ca.crt", path: "ca.crt" }] } };
@@ -129,7 +131,12 @@ export class ArchiveVolume extends pulumi.ComponentResource {
           name: "rclone",
           image: rcloneImage,
           imagePullPolicy: "IfNotPresent",
-          command: ["cp", "/usr/local/bin/rclone", `${etcdJobPaths.work}/rclone`],
+          command: [
+            "cp",
+            "/usr/local/bin/rclone",
+            ...(own ? [] : [`/etc/ssl/certs/${publicCaFile}`]),
+            etcdJobPaths.work,
+          ],
           resources: {
             requests: { cpu: "10m", memory: "64Mi", "ephemeral-storage": "16Mi" },
             limits: { cpu: "1", memory: "64Mi", "ephemeral-storage": "256Mi" },

@@ -1,9 +1,15 @@
+import { join } from "node:path";
 import { findProgram, install } from "../../src/local/packages.ts";
+import { withLock } from "../../src/system/lock.ts";
+import { cacheDir, ensureDir } from "../../src/system/paths.ts";
 
-/** Tools that only tests and workflow scripts use. */
-const tools = ["haproxy", "keepalived", "age", "rclone", "curl", "jq", "shellcheck"];
+/** Tools that tests without a cluster and workflow scripts use. */
+const tools = ["haproxy", "keepalived", "age", "rclone", "curl", "jq", "shellcheck", "mmdebstrap", "gpg"];
 
 /** Installs the test tools. @throws with the missing tools if it cannot install them */
 export async function installTestTools(log: (line: string) => void): Promise<void> {
-  await install(() => tools.filter((program) => findProgram(program) === undefined), log);
+  // Test files run in parallel, and a second apt-get would fail instead of waiting.
+  await withLock(join(ensureDir(cacheDir), "test-tools.lock"), () =>
+    install(() => tools.filter((program) => findProgram(program) === undefined), log),
+  );
 }
