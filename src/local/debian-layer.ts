@@ -45,7 +45,7 @@ async function createRootfs(
   log: (line: string) => void,
   extra: readonly string[],
 ): Promise<void> {
-  log(`  making a Debian ${debianSuite} root file system with ${packages.join(", ")}`);
+  log(`  making a Debian ${debianSuite} root file system with ${packages.join(", ") || "only the base"}`);
   const logFile = join(ensureDir(join(cacheDir, "logs")), "mmdebstrap.log");
   await run(
     "mmdebstrap",
@@ -57,7 +57,7 @@ async function createRootfs(
       // separately, which is twice the work.
       `--customize-hook=cd "$1" && rm -rf usr/share/doc/* usr/share/man/* usr/share/locale/* usr/share/info/* etc/alternatives/*.[0-9].gz etc/dpkg/dpkg.cfg.d/99mmdebstrap`,
       ...extra,
-      `--include=${packages.join(",")}`,
+      ...(packages.length === 0 ? [] : [`--include=${packages.join(",")}`]),
       "--format=tar",
       debianSuite,
       target,

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { chownSync, copyFileSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
 import { certManagerPrograms } from "../plan/enums/index.ts";
 import { parseJson } from "../plan/util/index.ts";
 import { inTemporaryDirectory } from "../system/files.ts";
@@ -12,6 +12,7 @@ import { istioCharts } from "./charts.ts";
 import { debianLayer } from "./debian-layer.ts";
 import { fetchJar, zipkinJar } from "./jars.ts";
 import { localCatalog } from "./local-kubernetes.ts";
+import { addBusybox, type PublishedTools } from "./published-tools.ts";
 import {
   assertMayCompile,
   fetchFromCondaForge,
@@ -27,6 +28,8 @@ export interface Recipe {
   readonly debian?: readonly string[];
   /** The packages are only extracted, without the base and their install scripts: a third of the work. */
   readonly extracted?: true;
+  /** What the published image has; the other programs of the root file system are hidden. A recipe with Debian packages needs it. */
+  readonly published?: PublishedTools;
   readonly part?: ToolchainPartName;
   /** Paths of the component's binaries in the image. */
   readonly programs?: readonly string[];
@@ -42,8 +45,17 @@ export const shared = [
   ...["busybox-static", "ca-certificates", "conntrack", "haproxy", "ipset"],
   ...["iptables", "keepalived", "kmod", "perl"],
 ];
+const iptables = ["ip6?tables.*", "xtables-.*"];
+const distroless = (...programs: string[]): PublishedTools => ({ shell: "none", programs, caCertificates: true });
+const alpine = (...programs: string[]): PublishedTools => ({ shell: "busybox", programs, caCertificates: true });
+const debianBased = (...programs: string[]): PublishedTools => ({ shell: "debian", programs, caCertificates: true });
+/** Istio's images are Ubuntu with network tools. */
+const istioBase = debianBased(...iptables, "conntrack", "ip", "ss");
+
 const npmVersion = "11.6.2";
 export const machineAuthorities = "/etc/ssl/certs/ca-certificates.crt";
+/** Only Node reads this file. The published image has no CA certificates but those in Node's binary. */
+const nodeAuthorities = "/usr/local/etc/node-ca.crt";
 const hashOf = (data: string | Buffer) => createHash("sha256").update(data).digest("hex").slice(0, 16);
 
 const prometheusPage = join(packageRoot, "data", "prometheus-page.html");
@@ -71,14 +83,21 @@ const controlPlane = (part: ToolchainPartName) => ({
   ...Object.fromEntries(
     ["kube-apiserver", "kube-controller-manager", "kube-scheduler"].map((name): [string, Recipe] => [
       name,
-      // conda-forge's builds need a C library.
-      { part, programs: [`/usr/local/bin/${name}`], debian: shared, settings: { Env: ["PATH=/usr/local/bin"] } },
+      {
+        part,
+        programs: [`/usr/local/bin/${name}`],
+        // conda-forge's builds need a C library.
+        debian: shared,
+        published: distroless(),
+        settings: { Env: ["PATH=/usr/local/bin"] },
+      },
     ]),
   ),
   "kube-proxy": {
     part,
     programs: ["/usr/local/bin/kube-proxy"],
     debian: shared,
+    published: distroless(...iptables, "conntrack", "ipset", "kmod", "modprobe"),
     settings: { Env: [defaultPath] },
   } satisfies Recipe,
 });
@@ -220,6 +239,7 @@ export const recipes: Readonly<Record<string, Recipe>> = {
     part: "flannel",
     programs: ["/opt/bin/flanneld"],
     debian: shared,
+    published: alpine(...iptables),
     settings: { Env: [defaultPath], Entrypoint: ["/opt/bin/flanneld"] },
   },
   "prometheus-config-reloader": {
@@ -245,6 +265,8 @@ export const recipes: Readonly<Record<string, Recipe>> = {
   zipkin: {
     debian: ["base-files", "dash", "openjdk-17-jre-headless"],
     extracted: true,
+    // Of the published image's BusyBox, only the shell is needed.
+    published: distroless("sh", "dash"),
     depends: () => zipkinJar.sha256,
     prepare: async (image) => {
       mkdirSync(join(image, "zipkin"));
@@ -265,6 +287,7 @@ export const recipes: Readonly<Record<string, Recipe>> = {
   },
   restic: {
     debian: shared,
+    published: alpine(),
     depends: resticVersion,
     prepare: async (image) => {
       const bin = join(image, "usr", "bin");
@@ -276,7 +299,8 @@ export const recipes: Readonly<Record<string, Recipe>> = {
     settings: { Env: [defaultPath], Entrypoint: ["/usr/bin/restic"] },
   },
   rclone: {
-    debian: ["rclone", "ca-certificates"],
+    debian: ["rclone", "ca-certificates", "busybox-static"],
+    published: alpine("rclone"),
     // Same path as in the official image.
     prepare: (image) => {
       mkdirSync(join(image, "usr", "local", "bin"), { recursive: true });
@@ -284,25 +308,29 @@ export const recipes: Readonly<Record<string, Recipe>> = {
     },
     settings: { Env: [defaultPath], Entrypoint: ["rclone"] },
   },
-  perl: { debian: shared, settings: { Env: [defaultPath], Cmd: ["perl", "-de0"] } },
+  perl: { debian: shared, published: debianBased(), settings: { Env: [defaultPath], Cmd: ["perl", "-de0"] } },
   haproxy: {
     debian: shared,
+    published: debianBased("haproxy"),
     settings: { Env: [defaultPath], Cmd: ["haproxy", "-W", "-db", "-f", "/etc/haproxy/haproxy.cfg"] },
   },
   keepalived: {
     debian: shared,
+    published: { ...alpine("keepalived"), caCertificates: false },
     settings: { Env: [defaultPath], Cmd: ["keepalived", "--dont-fork", "--log-console"] },
   },
   istiod: {
     part: "istiod",
     programs: ["/usr/local/bin/pilot-discovery"],
     debian: shared,
+    published: istioBase,
     settings: { Env: [defaultPath], User: "1337:1337", Entrypoint: ["/usr/local/bin/pilot-discovery"] },
   },
   "istio-proxy": {
     part: "istio-agent",
     programs: ["/usr/local/bin/pilot-agent"],
     debian: shared,
+    published: istioBase,
     depends: () => JSON.stringify(envoyWheel.sha256),
     prepare: async (image) => {
       const template = join(await istioCharts(), "..", "..", "tools", "packaging", "common", "envoy_bootstrap.json");
@@ -316,32 +344,29 @@ export const recipes: Readonly<Record<string, Recipe>> = {
     part: "istio-agent",
     programs: ["/usr/local/bin/install-cni", "/opt/cni/bin/istio-cni"],
     debian: shared,
+    published: istioBase,
     settings: { Env: [`${defaultPath}:/opt/cni/bin`], WorkingDir: "/opt/cni/bin", Cmd: ["/usr/local/bin/install-cni"] },
   },
   busybox: {
     depends: () => shared.join(),
     // Not this machine's binary, which may not be the static one.
     prepare: async (image, log) => {
-      const { file } = await debianLayer(shared, log);
-      const bin = join(image, "bin");
-      mkdirSync(bin);
-      await run("tar", ["-C", bin, "-xzf", file, "--strip-components=3", "./usr/bin/busybox"]);
-      const names = (await run(join(bin, "busybox"), ["--list"])).trim().split("\n");
-      for (const name of names) if (name !== "busybox") symlinkSync("/bin/busybox", join(bin, basename(name)));
+      await addBusybox(image, await debianLayer(shared, log), "bin");
     },
     settings: { Env: [defaultPath], Cmd: ["sh"] },
   },
   node: {
-    debian: shared,
+    // Builds install packages in it, so apt must not take hidden ones for installed.
+    debian: [],
     depends: () => `${nodeVersion()} ${npmVersion} ${hashOf(readFileSync(machineAuthorities))}`,
     prepare: async (image) => {
       await putNode(image);
-      putFile(image, machineAuthorities, machineAuthorities);
+      putFile(image, nodeAuthorities, machineAuthorities);
       const options = ["--global", "--no-audit", "--no-fund", "--prefix", join(image, "usr", "local")];
       await run("npm", ["install", ...options, `npm@${npmVersion}`]);
     },
     // npm trusts the same CAs as the machine that built this image.
-    settings: { Env: [defaultPath, `NODE_EXTRA_CA_CERTS=${machineAuthorities}`], Cmd: ["node"] },
+    settings: { Env: [defaultPath, `NODE_EXTRA_CA_CERTS=${nodeAuthorities}`], Cmd: ["node"] },
   },
 };
 

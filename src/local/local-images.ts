@@ -15,6 +15,7 @@ import { debianLayer, onlyExtracted } from "./debian-layer.ts";
 import { putFile, type Recipe, recipes } from "./image-recipes.ts";
 import { LocalImageSources } from "./image-sources.ts";
 import { localCatalog } from "./local-kubernetes.ts";
+import { hideUnpublished } from "./published-tools.ts";
 import { binaryPath, ensurePart, partKey, type ToolchainPartName, partNotNeeded } from "./toolchain/index.ts";
 import { registryPort, storeIndex } from "./local-registry.ts";
 import { reportTask, verboseOnly } from "../system/progress.ts";
@@ -40,9 +41,18 @@ function recipeOf(name: string): Recipe {
 
 /** Tag that identifies the image built by the current recipe. */
 function recipeKey(name: string, reference: string): string {
-  const { part, debian, programs, settings, depends } = recipeOf(name);
+  const { part, debian, published, programs, settings, depends } = recipeOf(name);
   const key = part === undefined ? "" : partKey(part);
-  const parts = [reference, key, debian, programs, settings, depends?.(), process.arch];
+  const parts = [
+    reference,
+    key,
+    debian,
+    programs,
+    settings,
+    depends?.(),
+    process.arch,
+    ...(published ? [published] : []),
+  ];
   return `recipe-${createHash("sha256").update(JSON.stringify(parts)).digest("hex").slice(0, 16)}`;
 }
 
@@ -52,7 +62,7 @@ async function buildByRecipe(
   tags: readonly string[],
   log: (line: string) => void,
 ): Promise<void> {
-  const { part, debian, extracted, programs = [], prepare, settings } = recipeOf(name);
+  const { part, debian, extracted, published, programs = [], prepare, settings } = recipeOf(name);
   await inTemporaryDirectory(join(ensureDir(join(stateDir, "build")), `${name}-`), async (directory) => {
     const image = ensureDir(join(directory, "image"));
     if (part !== undefined) {
@@ -60,9 +70,9 @@ async function buildByRecipe(
       for (const path of programs) putFile(image, path, binaryPath(part, basename(path)));
     }
     await prepare?.(image, log);
-    const layers = debian === undefined ? [] : [await debianLayer(debian, log, extracted && onlyExtracted)];
-    if (programs.length > 0 || prepare !== undefined)
-      layers.push(await createLayer(archiveOf(image), join(directory, "layer.tar.gz")));
+    const root = debian && (await debianLayer(debian, log, extracted && onlyExtracted));
+    if (root !== undefined && published !== undefined) await hideUnpublished(image, root, published, log);
+    const layers = [...(root ? [root] : []), await createLayer(archiveOf(image), join(directory, "layer.tar.gz"))];
     await putImage(repository, { layers, settings, platform: machinePlatform, tags });
   });
 }

@@ -49,6 +49,41 @@ describe.skipIf(!hasNamespaces)("a locally built image", () => {
   });
 });
 
+describe.skipIf(!hasNamespaces)("an image of Debian's packages", () => {
+  it("hides what the published image lacks, also if an earlier recipe has built it already", () => {
+    const built = isolated(
+      `${checkouts("a")}
+      ${programs}
+      mkdir /media/rootfs/usr/sbin
+      touch /media/rootfs/usr/bin/{bash,sh} /media/rootfs/usr/sbin/{haproxy,keepalived}
+      sed -i 's,./usr/bin/busybox,./usr,' /media/bin/mmdebstrap
+      ${module(`
+        import { writeFileSync } from "node:fs";
+        import { recipes } from "/media/a/src/local/image-recipes.ts";
+        import { ensureImages } from "/media/a/src/local/local-images.ts";
+        import { FakeRegistry } from "/media/a/test/support/fake-registry.ts";
+        const registry = await FakeRegistry.start({ port: 5000 });
+        const current = recipes.keepalived;
+        for (const recipe of [{ ...current, published: undefined }, current]) {
+          recipes.keepalived = recipe;
+          await ensureImages(["keepalived"], () => undefined);
+        }
+        const { layers } = JSON.parse(registry.manifests.get("osixia/keepalived 2.2.7").content);
+        writeFileSync("/media/layer", registry.blobs.get("osixia/keepalived " + layers.at(-1).digest));
+        registry.stop();`)}
+      tar -tzf /media/layer | grep -v '/$'`,
+      { XDG_CACHE_HOME: "/media/cache" },
+    );
+    expect(built.split("\n")).toEqual([
+      "./etc/ssl/.wh.certs",
+      "./usr/bin/.wh.bash",
+      "./usr/bin/busybox",
+      "./usr/bin/sh",
+      "./usr/sbin/.wh.haproxy",
+    ]);
+  });
+});
+
 describe.skipIf(!hasNamespaces)("a third-party image", () => {
   it("keeps its digest in Debian's registry, although its source has only this machine's platform", async () => {
     const program = join(temporaryDirectory(), "docker-registry");
