@@ -4,5 +4,7 @@ taken_up() { [ "$(timeout 2 bash -c 'exec 3<>/dev/tcp/127.0.0.1/@healthPort@; pr
 taken_up || signal haproxy SIGUSR2
 wait_for @seconds@ taken_up || fail "HAProxy of @host@ does not run with its new configuration after @seconds@ s; check its log on @address@"
 [ "$was" = "$(sum @folder@/keepalived/keepalived.conf)" ] || signal keepalived SIGHUP
-runs() { [ -n "$(tasks keepalived)" ]; }
+## A changed pod restarts. The next host waits for that, or no host would be left to take the address.
+[ "$old_pod" != "$(sum @pod@)" ] || old_task=
+runs() { task=$(tasks keepalived); [ -n "$task" ] && [ "$task" != "$old_task" ]; }
 wait_for @seconds@ runs || fail "keepalived of @host@ does not run; check its log on @address@"

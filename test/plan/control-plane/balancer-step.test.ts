@@ -223,6 +223,17 @@ describe("the load balancer's step on a member", () => {
     expect(host.signals).toEqual([]);
   });
 
+  it("waits until a changed keepalived has restarted, so that the next host does not stop its own at the same time", () => {
+    begin(three);
+    answers("answer", three);
+    host.put("etc/kubernetes/quorum/init.started");
+    const updated = (tag: string) =>
+      host.run(scriptOf({ ...three, images: { ...images, keepalived: `keepalived:${tag}` } }));
+    expect(updated("2").stderr).toBe("keepalived of h0 does not run; check its log on 192.0.2.1\n");
+    host.program("sleep", `sed -i s/k1/k2/ '${host.root}/bin/ctr'`);
+    expect(updated("3")).toEqual({ code: 0, stderr: "" });
+  });
+
   it("reports the host if HAProxy does not load its configuration", () => {
     begin(two);
     answers("answer", two);

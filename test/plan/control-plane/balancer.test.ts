@@ -313,7 +313,7 @@ describe("the HAProxy and keepalived configuration", () => {
     });
     expect(rights(keepalivedManifest("keepalived:1", "/x"))).toMatchObject({
       readOnlyRootFilesystem: true,
-      capabilities: { drop: ["ALL"], add: ["NET_ADMIN", "NET_BROADCAST", "NET_RAW"] },
+      capabilities: { drop: ["ALL"], add: ["NET_ADMIN", "NET_BROADCAST", "NET_RAW", "SETGID"] },
     });
     expect(pod(keepalivedManifest("keepalived:1", "/x")).spec.hostNetwork).toBe(true);
   });

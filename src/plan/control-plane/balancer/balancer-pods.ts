@@ -95,11 +95,12 @@ export function keepalivedManifest(image: string, directory: string): string {
       },
       // It uses far less. The request is its share of a busy host: if it cannot advertise for a second, another host claims the address too.
       resources: { requests: { cpu: "100m", memory: "16Mi" }, limits: { memory: "64Mi" } },
-      // It sets addresses on the host's interface and sends VRRP's raw packets.
+      // It sets addresses on the host's interface and sends VRRP's raw packets. It also sets the groups of each check, even as root: if it
+      // may not, the check does not run, and counts as passed.
       securityContext: {
         allowPrivilegeEscalation: false,
         readOnlyRootFilesystem: true,
-        capabilities: { drop: ["ALL"], add: ["NET_ADMIN", "NET_BROADCAST", "NET_RAW"] },
+        capabilities: { drop: ["ALL"], add: ["NET_ADMIN", "NET_BROADCAST", "NET_RAW", "SETGID"] },
       },
     },
     [{ name: "config", hostPath: directory, mountPath: "/etc/keepalived" }],

@@ -97,7 +97,7 @@ export function balancerScript({ plan, images }: StepContext, host: PlannedHost)
       interface: interfacePlaceholder,
       kubeconfig: kubeconfigPlaceholder,
     }),
-    ...(balancer.kind === "haproxy" ? [`was=$(sum ${directory}/keepalived/keepalived.conf)`] : []),
+    ...(balancer.kind === "haproxy" ? keepalivedStateLines() : []),
     authorityLine(balancer),
     ...Object.entries(pods).flatMap(([kind, names]) =>
       kind === balancer.kind ? [] : [`rm -f ${names.map(podFile).join(" ")}`],
@@ -227,15 +227,26 @@ export function balancerRestartLines({ balancer }: ControlPlanePlan, host: Plann
   return [taskFunctions, shellText("hosts/kube-vip-restart.sh", { host: name, address, seconds: balancerSeconds })];
 }
 
+/** Notes keepalived's files and container before the step changes them. */
+function keepalivedStateLines(): string[] {
+  return [
+    taskFunctions,
+    `was=$(sum ${directory}/keepalived/keepalived.conf)`,
+    `old_pod=$(sum ${podFile("keepalived")})`,
+    `old_task=$(tasks keepalived 2>/dev/null || true)`,
+  ];
+}
+
 /** Makes running processes reload their files: the port stays available, and open connections get 30 s to finish. */
 function reloadLines(balancer: BalancerPlan, host: BalancerHost): string[] {
   const values = {
     host: host.name,
     address: host.address,
     folder: directory,
+    pod: podFile("keepalived"),
     hash: haproxyConfigHash(balancer, host),
     healthPort: balancerHealthPort,
     seconds: balancerSeconds,
   };
-  return [taskFunctions, shellText("hosts/balancer-reload.sh", values)];
+  return [shellText("hosts/balancer-reload.sh", values)];
 }
