@@ -6,7 +6,7 @@ import { lokiConfig, lokiData, type LokiSettings } from "../../src/plan/monitori
 import { containerResources } from "../platform/container-resources.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { configMapVolume, partFiles } from "../platform/part-files.ts";
-import { partConfig, partMetadata, type PartPod } from "../platform/part-pods.ts";
+import { partConfig, partMetadata, type PartPod, tmpVolume } from "../platform/part-pods.ts";
 import { publicHash } from "../platform/shown-hash.ts";
 import { goMemoryLimit } from "./go-memory-limit.ts";
 import { logStore } from "./log-store.ts";
@@ -111,6 +111,8 @@ function podOf(args: LokiArgs, config: pulumi.Output<string>, key: pulumi.Output
     volumes: [
       configMapVolume("config", configDirectory, config),
       { name: "data", mountPath: lokiData },
+      // Retention lists the chunks to delete in temporary files; without them, no logs are deleted.
+      tmpVolume(64),
       ...tlsVolume(args.tls),
     ],
     container: {
@@ -128,7 +130,7 @@ function podOf(args: LokiArgs, config: pulumi.Output<string>, key: pulumi.Output
       readinessProbe: { ...get("/ready"), periodSeconds: 5, failureThreshold: 3 },
       // This endpoint responds regardless of the state of Loki's components: a slow volume is no reason to restart.
       livenessProbe: { ...get("/loki/api/v1/status/buildinfo"), periodSeconds: 10, failureThreshold: 6 },
-      resources: containerResources({ cpuMillis, memoryMiB, ephemeralMiB: 64 }),
+      resources: containerResources({ cpuMillis, memoryMiB, ephemeralMiB: 128 }),
     },
   };
 }

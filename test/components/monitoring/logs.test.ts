@@ -51,7 +51,7 @@ describe("Loki", () => {
     expect(await hash({ retentionDays: 3 })).toBe(await hash({ retentionDays: 3, storageGiB: 20 }));
   });
 
-  it("writes only to its volume, as an unprivileged user", async () => {
+  it("writes only to its volumes, as an unprivileged user", async () => {
     const pod = (await server()).spec.template.spec;
     expect(pod).toMatchObject({
       automountServiceAccountToken: false,
@@ -61,6 +61,7 @@ describe("Loki", () => {
     expect(pod.containers[0].volumeMounts).toEqual([
       { name: "config", mountPath: "/etc/loki", readOnly: true },
       { name: "data", mountPath: "/loki" },
+      { name: "tmp", mountPath: "/tmp" },
     ]);
   });
 
