@@ -154,6 +154,7 @@ function environment(
     SOURCES: "",
     OVERWRITE: "no",
     REPLACE: "no",
+    FIRST_BACKUP: "no",
     HOST_TAG: claim,
     VOLUME_TAG: `${service}/${volume}`,
     CHECK_PERCENT: String(args.checkPercent ?? 5),

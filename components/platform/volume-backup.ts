@@ -8,6 +8,7 @@ import {
   type Drill,
   drillOf,
   type DrillSettings,
+  lostBackupsExitCode,
   newVolumeExitCode,
   volumeBackupName,
   volumeBackupScript,
@@ -55,8 +56,9 @@ export interface VolumeBackupArgs {
   readonly drill?: DrillSettings | undefined;
 }
 
-const noRetryOfNewVolume = {
-  rules: [{ action: "FailJob", onExitCodes: { operator: "In", values: [newVolumeExitCode] } }],
+/** These failures need a person, so they fail the Job at once. */
+const podFailurePolicy = {
+  rules: [{ action: "FailJob", onExitCodes: { operator: "In", values: [newVolumeExitCode, lostBackupsExitCode] } }],
 };
 
 /** How long the pod of a failed drill is kept with its log, and so its volume. */
@@ -127,7 +129,7 @@ export class VolumeBackup extends pulumi.ComponentResource {
           metadata: jobMetadata(backup, backup, namespace),
           schedule: args.schedule ?? "17 2 * * *",
           ...(backup.isPaused === true && { suspend: true }),
-          job: { backoffLimit: 2, activeDeadlineSeconds, podFailurePolicy: noRetryOfNewVolume },
+          job: { backoffLimit: 2, activeDeadlineSeconds, podFailurePolicy },
           pod: partPod(account, backup.dump ? dumpPod(given, backup.dump, server) : backupPod(given)),
         },
         parent,

@@ -4,18 +4,24 @@
 ##
 ## Older backups are removed last, once the new one is written and the repository is checked: a run that fails anywhere leaves all of them.
 ## A snapshot that lacks files is marked, so that it replaces no complete one. docs/runbooks/volume-backup.md lists the tags.
+## A restore deletes nothing until it has read both the snapshot to restore and a new one of the volume's content.
 set -eu
 data=${VOLUME_PATH:-@data@}
 marker=$data/@marker@
 work=${TMPDIR:-/tmp}
 PATH=$work/bin:$PATH
+export TZ=UTC
+created=
+lost=
 say() { echo "volume-backup: $*"; }
 ## A volume that an earlier restore has left incomplete does not count as untouched.
 fail() {
   code=$1
   shift
-  echo "volume-backup: $*" >&2
+  echo "volume-backup: $*${lost:+; $lost}" >&2
   [ "$code" != @untouched@ ] || [ ! -e "$marker" ] || code=1
+  # Kubernetes must not retry this run, as the next one would succeed without a word of the loss.
+  [ -z "$lost" ] || code=@lostBackups@
   exit "$code"
 }
 RESTIC_CACHE_DIR=$work/cache
@@ -34,8 +40,19 @@ field() { printf '%s\n' "$1" | sed -n "s/.*\"$2\":\"\([^\"]*\)\".*/\1/p"; }
 tag() { printf '%s\n' "$1" | sed -n "s/.*\"$2=\([^\"]*\)\".*/\1/p"; }
 time_of() { field "$1" time | sed 's/T/ /' | cut -c 1-19; }
 tagged() { grep "\"tags\":\[[^]]*$1" "$work/snapshots" || true; }
-## Only complete backups have the tag SERVICE/VOLUME.
-latest() { tagged / | tail -n 1; }
+## Prints the snapshots that are not dated in the future. The clocks of two nodes may differ by five minutes.
+until_now() {
+  limit=$(date -d "@$(($(date +%s) + 300))" '+{"time":"%Y-%m-%dT%H:%M:%S')
+  # shellcheck disable=SC3012
+  while IFS= read -r line || [ -n "$line" ]; do [ "$line" \> "$limit" ] || printf '%s\n' "$line"; done
+}
+## Only complete backups have the tag SERVICE/VOLUME. One that a wrong clock has dated in the future only counts if there is no other.
+latest() { { tagged / | tail -n 1; tagged / | until_now; } | tail -n 1; }
+warn_of_future() {
+  last=$(tagged / | tail -n 1)
+  [ "$last" = "$(latest)" ] ||
+    say "warning: snapshot $(field "$last" short_id) is dated $(time_of "$last") UTC, in the future, so it does not count as the latest: check the clocks of the nodes"
+}
 
 ## restic tries a store that is unreachable, or rejects its key, for 15 minutes. Sets `said` to its last error.
 with_timeout() {
@@ -60,6 +77,7 @@ list_snapshots() {
 create_repository() {
   before=$said
   with_timeout init || fail @untouched@ "there is no repository, and none can be created: $before; $said"
+  created=yes
   say "created the repository"
 }
 
@@ -85,7 +103,7 @@ open_source() {
 ## Whether the volume is newer than a snapshot that has no ID. Only a command knows the age of the claim; a scheduled run looks for an
 ## older file, unless it reads a clone and so would look each time.
 is_newer_than() {
-  TZ=UTC touch -d "$(time_of "$1")" "$work/then"
+  touch -d "$(time_of "$1")" "$work/then"
   [ -z "$(find "$data" ! -newer "$work/then" ! -name lost+found 2>/dev/null | head -n 1)" ] || return 1
   if [ -z "${CLAIM_CREATED:-}" ]; then
     [ -n "${WRITABLE_PATH:-}" ]
@@ -97,7 +115,7 @@ is_newer_than() {
 
 ## Sets `id` to the volume's ID. Fails unless the latest backup is of this volume: a database fills a new volume at its first start.
 identify_volume() {
-  [ ! -e "$marker" ] || fail 1 "a restore of this volume is incomplete: run it again (npx quorum backup restore $VOLUME_TAG --yes)"
+  [ ! -e "$marker" ] || fail 1 "a restore of this volume is incomplete: run it again (npx quorum backup restore $VOLUME_TAG --snapshot $(cat "$marker") --yes), which first saves the present files as before-restore"
   last=$(latest)
   id=$(cat "$data/@id@" 2>/dev/null || true)
   other=no
@@ -141,8 +159,12 @@ save_secrets() {
 snapshot() {
   tags=$1,format=@format@${id:+,volume=$id}${secrets:+,secrets=$secrets}
   shift
-  locking backup --host "$HOST_TAG" --tag "$tags" "$@"
+  code=0
+  locking backup --host "$HOST_TAG" --tag "$tags" "$@" >"$work/saved" || code=$?
+  cat "$work/saved"
+  return "$code"
 }
+saved_id() { sed -n 's/^snapshot \([0-9a-f]*\) saved.*/\1/p' "$work/saved"; }
 
 back_up_files() {
   cd "$data"
@@ -167,7 +189,7 @@ check_repository() {
 ## Each call of restic derives the key again, which takes half a second.
 remove_old() {
   for kind in incomplete before-restore; do
-    [ "$(tagged "\"$kind\"" | wc -l)" -le 3 ] || locking forget --host "$HOST_TAG" --tag "$kind" --group-by host --keep-last 3
+    [ "$(tagged "\"$kind\"" | wc -l)" -le 3 ] || locking forget --host "$HOST_TAG" --tag "$kind" --group-by host --keep-last 3 --keep-within 48h
   done
   [ "$(tagged / | wc -l)" -ge "$KEEP_LAST" ] || return 0
   # With claimName, earlier snapshots can have another SERVICE/VOLUME.
@@ -179,13 +201,17 @@ remove_old() {
 
 backup() {
   open_repository
+  if [ -n "$created" ] && [ -e "$data/@id@" ] && [ "${FIRST_BACKUP:-no}" != yes ]; then
+    lost="this volume was backed up before, but its repository was missing: the earlier backups are lost, unless quorum:backup.repository has changed"
+  fi
+  warn_of_future
   identify_volume
   [ -n "$(content)" ] || { say "the volume is empty: nothing is saved"; return 0; }
   save_secrets || fail 1 "the generated Secrets could not be saved; older backups are kept"
   status=0
   if [ -n "${DATABASE:-}" ]; then back_up_dump || status=$?; else back_up_files "$VOLUME_TAG" || status=$?; fi
   if [ "$status" -eq 3 ]; then
-    locking tag --host "$HOST_TAG" --tag "$VOLUME_TAG" --set incomplete latest
+    locking tag --set incomplete "$(saved_id)"
     # The unreadable files may be in the repository already, where they could be damaged.
     check_repository
     fail 1 "some data could not be read, so the snapshot is marked as incomplete; older ones are kept"
@@ -198,7 +224,12 @@ backup() {
 
 ## Sets `chosen` to the snapshot that SNAPSHOT names.
 choose_snapshot() {
-  if [ "$SNAPSHOT" = latest ]; then chosen=$(latest); else chosen=$(grep -F "\"id\":\"$SNAPSHOT" "$work/snapshots" | grep -vF '"secrets",' || true); fi
+  if [ "$SNAPSHOT" = latest ]; then
+    warn_of_future
+    chosen=$(latest)
+  else
+    chosen=$(grep -F "\"id\":\"$SNAPSHOT" "$work/snapshots" | grep -vF '"secrets",' || true)
+  fi
   [ -n "$chosen" ] || fail @untouched@ "there is no snapshot $SNAPSHOT of $VOLUME_TAG (npx quorum backup list $VOLUME_TAG)"
   [ "$(printf '%s\n' "$chosen" | wc -l)" -eq 1 ] || fail @untouched@ "several snapshots start with $SNAPSHOT: give more of the ID"
   format=$(tag "$chosen" format)
@@ -219,6 +250,35 @@ finish_restore() {
   rm "$marker"
 }
 
+## Reads every byte of a snapshot from the store, which `restic check` does not. $1: its ID, $2: the tag of its generated Secrets, if any
+is_readable() {
+  # The cache has what this run has written, even if the store has lost it.
+  rm -rf "$RESTIC_CACHE_DIR"
+  restic dump --no-lock "$1" / >/dev/null || return 1
+  [ -z "$2" ] || restic dump --no-lock --tag "secrets,secrets=$2" latest secrets >/dev/null
+}
+
+## Saves the volume's content, also that of an incomplete restore, as a service may have written to it since. restic reuses the data that
+## the repository has, damaged or not, so the new snapshot is read too.
+save_before_restore() {
+  say "backing up the current content as before-restore"
+  id=
+  kinds=before-restore
+  [ ! -e "$marker" ] || kinds=before-restore,resumed
+  { save_secrets && back_up_files "$kinds"; } || fail @untouched@ "the current content could not be backed up, so nothing is replaced"
+  is_readable "$(saved_id)" "$secrets" || {
+    locking forget --quiet "$(saved_id)" || true
+    fail @untouched@ "the repository is damaged, and the backup of the current content cannot be read, so nothing is replaced: restore into an empty claim with --into CLAIM"
+  }
+  say "snapshot $(saved_id) has the content from before this run, and is readable"
+}
+
+## Files in a read-only directory cannot be deleted.
+empty_volume() {
+  set -- "$data" -mindepth 1 -maxdepth 1 ! -name lost+found ! -name @marker@
+  find "$@" -exec rm -rf {} + 2>/dev/null || { find "$@" -type d -exec chmod -R u+rwX {} + && find "$@" -exec rm -rf {} +; }
+}
+
 ## Replaces the volume's content with the snapshot's files; for a dump, it only empties the volume.
 restore() {
   target=$RESTIC_REPOSITORY
@@ -233,21 +293,19 @@ restore() {
     fail @untouched@ "the snapshot is a dump of $engine, but the backup of $VOLUME_TAG is ${DATABASE:-files}: set its key backup to that of the source, and run npx quorum up"
   [ -e "$marker" ] || [ -z "$(content)" ] || [ "$OVERWRITE" = yes ] ||
     fail @untouched@ "the volume is not empty ($(content | head -n 5 | tr '\n' ' ')…): --overwrite backs it up as before-restore, then replaces it"
+  # An empty volume has nothing to lose, and gets the readable files of a damaged snapshot.
+  [ -z "$(content)" ] || is_readable "$(field "$chosen" id)" "$(tag "$chosen" secrets)" ||
+    fail @untouched@ "snapshot $(field "$chosen" short_id) cannot be read completely, so nothing is replaced: choose another with --snapshot ID (npx quorum backup list $VOLUME_TAG), or restore its readable files into an empty claim with --into CLAIM"
   source=$RESTIC_REPOSITORY
   RESTIC_REPOSITORY=$target
   [ "$source" = "$target" ] || list_snapshots || create_repository
-  if [ -e "$marker" ]; then
-    say "resuming an incomplete restore"
-  elif [ -n "$(content)" ]; then
-    say "backing up the current content as before-restore"
-    id=
-    { save_secrets && back_up_files before-restore; } || fail @untouched@ "the current content could not be backed up, so nothing is replaced"
-  fi
+  [ ! -e "$marker" ] || say "resuming an incomplete restore"
+  [ -z "$(content)" ] || save_before_restore
   id=$(tag "$(latest)" volume)
   [ -n "$id" ] || id=$(cat /proc/sys/kernel/random/uuid)
   RESTIC_REPOSITORY=$source
   echo "$SNAPSHOT" >"$marker"
-  find "$data" -mindepth 1 -maxdepth 1 ! -name lost+found ! -name @marker@ -exec rm -rf {} +
+  empty_volume
   say "restoring snapshot $(field "$chosen" short_id) of $(time_of "$chosen") UTC"
   if [ -z "$engine" ]; then
     restic restore "$(field "$chosen" id)" --target "$data" --verify --no-lock ||
@@ -300,7 +358,7 @@ load_database() {
 
 [ "${1:-}" = copy_restic ] || ls -A "$data" >/dev/null || fail @untouched@ "the volume cannot be read as the user $(id -u): set the key user of the service to the owner of its files"
 case ${1:-$MODE} in
-  backup) backup ;;
+  backup) backup; [ -z "$lost" ] || fail 1 "the backups continue in a new repository" ;;
   identify) open_repository; identify_volume ;;
   restore | drill) restore ;;
   copy_restic) copy_restic ;;

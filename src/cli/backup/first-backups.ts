@@ -71,7 +71,7 @@ async function runFirstBackup(run: FirstBackupRun, each: VolumeBackupPlan, log: 
   const command = (args: string) => `npx quorum backup ${args} --stack ${options.stack}`;
   log(`${name}: first backup with these settings`);
   await warnOfRetainedVolumes(run, each, specOf(claim).storageClassName, log);
-  const end = await runTask(run, each, { mode: "backup" }).catch((error: unknown) => {
+  const end = await runTask(run, each, { mode: "backup", isFirst: true }).catch((error: unknown) => {
     if (error instanceof JobTimeoutError && error.isRunning) return undefined;
     throw error;
   });

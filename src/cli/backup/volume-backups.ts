@@ -133,7 +133,7 @@ export async function printSnapshots(run: BackupRun): Promise<number> {
   return 0;
 }
 
-type Task = Pick<VolumeJobRequest, "mode" | "replace" | "snapshot">;
+type Task = Pick<VolumeJobRequest, "mode" | "replace" | "isFirst" | "snapshot">;
 
 /** Runs a Job for a claim, and waits for its end. */
 export async function runTask(

@@ -28,6 +28,8 @@ export interface VolumeJobRequest {
   readonly overwrite?: boolean | undefined;
   /** Whether a backup continues the repository of another volume. @default false */
   readonly replace?: boolean | undefined;
+  /** Whether the settings of a backup are new, so that its repository may not exist yet. @default false */
+  readonly isFirst?: boolean | undefined;
   /** When the claim was created. @default unknown */
   readonly claimCreated?: string | undefined;
   /** With `identify`: labels of the pod that has the claim. @default none */
@@ -82,6 +84,7 @@ export function volumeJob(cronJob: KubeObject, request: VolumeJobRequest): KubeO
     CLAIM_CREATED: request.claimCreated ?? "",
     ...(mode === "identify" && { WRITABLE_PATH: backupMountPath }),
     REPLACE: replace === true ? "yes" : "no",
+    FIRST_BACKUP: request.isFirst === true ? "yes" : "no",
   };
   const others = request.inPlace === true ? (annotationsOf(cronJob)[dataVolumesAnnotation] ?? "[]") : "[]";
   return jobFromCronJob(cronJob, metadata, (spec) => {

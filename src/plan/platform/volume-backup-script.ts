@@ -7,6 +7,9 @@ export const untouchedExitCode = 10;
 /** Exit code of a backup whose repository has the backups of another volume. */
 export const newVolumeExitCode = 11;
 
+/** Exit code of a backup that had to create the repository of a volume which was backed up before. */
+export const lostBackupsExitCode = 13;
+
 /** File in the root of a volume while it is being restored: the other content is incomplete. */
 export const restoreMarker = ".quorum-restore";
 
@@ -27,6 +30,7 @@ export const volumeBackupScript = `${shellText("volume-backup.sh", {
   format: snapshotFormat,
   untouched: untouchedExitCode,
   newVolume: newVolumeExitCode,
+  lostBackups: lostBackupsExitCode,
 })}\n`;
 
 /** Commands of an image that write a consistent dump to standard output, and load it from standard input. */

@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -8,6 +9,7 @@ import { runProcess } from "../../../src/system/process.ts";
 import {
   databaseScript,
   type DumpCommands,
+  lostBackupsExitCode,
   newVolumeExitCode,
   untouchedExitCode,
   volumeBackupScript,
@@ -20,6 +22,19 @@ import { isMissing } from "../../support/missing-program.ts";
 type Variables = Readonly<Record<string, string>>;
 
 const released = (release: string) => join(packageRoot, "test/fixtures/volume-backups", release);
+
+/** Content that does not compress, so that its pack is the largest. */
+const large = () => randomBytes(150_000).toString("base64");
+
+const damages = {
+  "a missing pack": (file: string) => rmSync(file),
+  "two wrong bytes": (file: string) => {
+    const bytes = readFileSync(file);
+    bytes.writeUInt16BE(bytes.readUInt16BE(50_000) ^ 0xffff, 50_000);
+    rmSync(file);
+    writeFileSync(file, bytes);
+  },
+};
 
 /**
  * The script with the real restic, on directories of this machine.
@@ -69,6 +84,15 @@ function openRepository(release = "8f6fe22a", parts = ["config", "keys"]) {
       mkdirSync(at("volume"));
     },
     snapshots: () => readdirSync(at("prod.db-data", "snapshots")).sort(),
+    /** Damages the packs that have file contents of at least `large`'s size. */
+    damage: (how: keyof typeof damages) => {
+      const packs = readdirSync(at("prod.db-data", "data"), { recursive: true, withFileTypes: true })
+        .filter((one) => one.isFile())
+        .map((one) => join(one.parentPath, one.name))
+        .filter((file) => readFileSync(file).length > 100_000);
+      expect(packs).not.toEqual([]);
+      packs.forEach(damages[how]);
+    },
     database: (commands: Partial<DumpCommands>): Variables => {
       writeFileSync(at("database.sh"), databaseScript({ dump: ["false"], load: ["false"], ...commands }));
       return { DATABASE: "custom", DATABASE_SCRIPT: at("database.sh") };
@@ -140,18 +164,12 @@ describe.skipIf(isMissing(join(resticDirectory, "restic")))("the backup script",
   });
 
   it("fails a restore whose dump is cut, although the client takes it, and backs up nothing until it is complete", async () => {
-    const { run, succeed, write, at, database } = openRepository();
+    const { run, succeed, write, damage, database } = openRepository();
     write("files of the server");
     const variables = database({ dump: ["head", "-c", "100000", "/dev/urandom"], load: ["wc", "-c"] });
     await succeed("backup", variables);
-    const packs = readdirSync(at("prod.db-data", "data"), { recursive: true, withFileTypes: true }).filter((one) =>
-      one.isFile(),
-    );
-    const largest = packs
-      .map((one) => join(one.parentPath, one.name))
-      .find((file) => readFileSync(file).length > 100_000);
     await succeed("restore", { ...variables, OVERWRITE: "yes" });
-    rmSync(largest ?? "");
+    damage("a missing pack");
     expect(await run("restore", variables, "load_database")).toMatchObject({
       code: 1,
       said: expect.stringContaining("was not loaded"),
@@ -159,6 +177,76 @@ describe.skipIf(isMissing(join(resticDirectory, "restic")))("the backup script",
     expect((await run("backup", variables)).said).toContain("a restore of this volume is incomplete");
     // Not as untouched, with which the command would start the service.
     expect((await run("restore", { ...variables, SNAPSHOT: "0000" })).code).toBe(1);
+  });
+
+  it.each([
+    ["files", "a missing pack"],
+    ["files", "two wrong bytes"],
+    ["a dump", "two wrong bytes"],
+  ] as const)("leaves the volume as it is if a snapshot of %s has %s", async (kind, how) => {
+    const { run, succeed, write, read, damage, database } = openRepository();
+    const intact = large();
+    write(intact);
+    const variables = kind === "files" ? {} : database({ dump: ["head", "-c", "150000", "/dev/urandom"] });
+    await succeed("backup", variables);
+    damage(how);
+    const { code, said } = await run("restore", { ...variables, OVERWRITE: "yes" });
+    expect(read() === intact).toBe(true);
+    expect(said).toMatch(/snapshot \w{8} cannot be read completely, so nothing is replaced/);
+    expect(code).toBe(untouchedExitCode);
+  });
+
+  it("leaves the volume as it is if only the way back is damaged", async () => {
+    const { run, succeed, write, read, damage, snapshots } = openRepository();
+    write("the first order");
+    await succeed("backup");
+    const [SNAPSHOT = ""] = snapshots();
+    const intact = large();
+    write(intact);
+    await succeed("backup");
+    damage("two wrong bytes");
+    const { code, said } = await run("restore", { SNAPSHOT, OVERWRITE: "yes" });
+    expect(read() === intact).toBe(true);
+    expect(said).toContain("the backup of the current content cannot be read, so nothing is replaced");
+    expect(code).toBe(untouchedExitCode);
+    expect(snapshots()).toHaveLength(2);
+  });
+
+  it("saves what was written after a restore was interrupted, before it resumes", async () => {
+    const { succeed, restic, write, read, at } = openRepository();
+    write("of the backup");
+    await succeed("backup");
+    writeFileSync(at("volume", ".quorum-restore"), "latest");
+    writeFileSync(at("volume", "later"), "written by the service");
+    // Programs such as tar give a new file an old time.
+    utimesSync(at("volume", "later"), 0, 0);
+    await succeed("restore");
+    expect(read()).toBe("of the backup");
+    const saved = await restic("dump", "--tag", "before-restore,resumed", "latest", "later");
+    expect(saved.stdout).toBe("written by the service");
+  });
+
+  it("fails once after the repository was lost, and saves the volume all the same", async () => {
+    const { run, succeed, write, at, snapshots } = openRepository();
+    write("rows");
+    await succeed("backup");
+    rmSync(at("prod.db-data"), { recursive: true });
+    const { code, said } = await run("backup");
+    expect(said).toContain("its repository was missing: the earlier backups are lost");
+    expect(code).toBe(lostBackupsExitCode);
+    expect(snapshots()).toHaveLength(1);
+    await succeed("backup");
+    await succeed("backup", { RESTIC_REPOSITORY: at("moved"), FIRST_BACKUP: "yes" });
+  });
+
+  it("does not take a snapshot that is dated in the future for the latest", async () => {
+    const { succeed, restic, write, read } = openRepository();
+    write("older");
+    await restic("backup", "--host", "db-data", "--tag", "db/data", "--time", "2099-01-01 00:00:00", ".");
+    write("newer");
+    await restic("backup", "--host", "db-data", "--tag", "db/data", ".");
+    expect(await succeed("restore", { OVERWRITE: "yes" })).toMatch(/warning: snapshot \w+ is dated 2099-01-01/);
+    expect(read()).toBe("newer");
   });
 
   it("saves each set of generated Secrets once, and prints no value", async () => {
