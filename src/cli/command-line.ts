@@ -13,7 +13,7 @@ type Commands = Readonly<Record<string, Command>>;
 
 async function dispatch(commands: Commands, [name, ...argv]: string[]): Promise<number> {
   const isHelp = name !== undefined && ["--help", "-h", "help"].includes(name);
-  if (isHelp && argv[0] !== undefined) return dispatch(commands, [argv[0], "--help"]);
+  if (isHelp && argv[0] !== undefined) return dispatch(commands, [...argv, "--help"]);
   if (isHelp) return print(overview(commands));
   if (name === "--version" || name === "-v") return print(version());
   if (name === undefined) throw new Error(`no command; the commands are:\n${commandList(commands)}`);
@@ -32,7 +32,7 @@ async function dispatch(commands: Commands, [name, ...argv]: string[]): Promise<
     argv.includes("--") && command.words?.some((word) => word.includes("--"))
       ? argv.slice(0, argv.indexOf("--"))
       : argv;
-  if (own.includes("--help") || own.includes("-h")) return print(helpOf(name, command));
+  if (own.includes("--help") || own.includes("-h")) return print(helpOf(name, command, own[0]));
   refuseConsumedByNpm(name, command, argv);
   return (await command.load())(argv);
 }

@@ -18,12 +18,28 @@ export interface Command {
   /** Arguments before the options, one usage per line; without it, only options. */
   readonly words?: readonly string[];
   readonly options: readonly OptionName[];
+  /** The options that only some usages take, by usage. @default all usages take all options */
+  readonly optionsByUsage?: Readonly<Record<string, readonly OptionName[]>>;
   readonly load: () => Promise<Handler>;
 }
 
 const stack = ["stack", "config-file"] as const satisfies readonly OptionName[];
 const cluster = [...stack, "context"] as const satisfies readonly OptionName[];
 const change = [...cluster, "engine", "timeout", "existing", "yes", "verbose"] as const satisfies readonly OptionName[];
+
+/**
+ * The arguments of a command with verbs, for `readVerb`.
+ *
+ * @param common the options of all usages
+ * @param optionsByUsage each usage with its further options; of two that fit the arguments, the first counts
+ */
+function verbs(
+  common: readonly OptionName[],
+  optionsByUsage: Readonly<Record<string, readonly OptionName[]>>,
+): Pick<Command, "words" | "options" | "optionsByUsage"> {
+  const options = [...new Set([...common, ...Object.values(optionsByUsage).flat()])];
+  return { words: Object.keys(optionsByUsage), options, optionsByUsage };
+}
 
 export const commands: Readonly<Record<string, Command>> = {
   start: {
@@ -186,8 +202,7 @@ export const commands: Readonly<Record<string, Command>> = {
   ephemeral: {
     group: "review",
     summary: "list the stacks of pull requests, or delete old ones",
-    words: ["list", "prune"],
-    options: [...cluster, "older-than", "engine", "json", "yes"],
+    ...verbs([...cluster, "older-than", "engine", "json"], { list: [], prune: ["yes"] }),
     load: async () => (await import("./commands/ephemeral.ts")).ephemeral,
   },
   render: {
@@ -230,8 +245,7 @@ export const commands: Readonly<Record<string, Command>> = {
   "supply-chain": {
     group: "review",
     summary: "attach and verify SBOMs and signatures of your images",
-    words: ["attach", "verify", "keygen"],
-    options: [...stack, "key", "images-from"],
+    ...verbs([], { attach: [...stack, "key"], verify: [...stack, "images-from"], keygen: ["key"] }),
     load: async () => (await import("./commands/supply-chain.ts")).supplyChain,
   },
   plan: {
@@ -266,36 +280,25 @@ export const commands: Readonly<Record<string, Command>> = {
   job: {
     group: "operations",
     summary: "list jobs or run one now",
-    words: ["list", "run NAME"],
-    options: [...cluster, "timeout", "json"],
+    ...verbs([...cluster, "timeout"], { list: ["json"], "run NAME": [] }),
     load: async () => (await import("./commands/job.ts")).job,
   },
   backup: {
     group: "operations",
     summary: "list, run, check and restore backups of volumes and etcd",
-    words: [
-      "list [SERVICE/VOLUME]",
-      "check [SERVICE/VOLUME]",
-      "run|drill|restore SERVICE/VOLUME|all",
-      "list|run|drill etcd",
-      "fetch etcd [ARCHIVE]",
-      "open ARCHIVE",
-      "keygen FILE",
-    ],
-    options: [
-      ...cluster,
-      "timeout",
-      "snapshot",
-      "into",
-      "overwrite",
-      "with-secrets",
-      "replace",
-      "yes",
-      "from",
-      "key",
-      "to",
-      "json",
-    ],
+    ...verbs([...cluster, "timeout"], {
+      "list etcd": ["json"],
+      "list [SERVICE/VOLUME]": ["from", "json"],
+      "run etcd": [],
+      "run SERVICE/VOLUME|all": ["replace"],
+      "drill etcd": ["from", "key"],
+      "drill SERVICE/VOLUME|all": [],
+      "check [SERVICE/VOLUME]": [],
+      "restore SERVICE/VOLUME|all": ["snapshot", "from", "into", "overwrite", "with-secrets", "yes"],
+      "fetch etcd [ARCHIVE]": ["to"],
+      "open ARCHIVE": ["key", "to"],
+      "keygen FILE": [],
+    }),
     load: async () => (await import("./commands/backup.ts")).backup,
   },
   pull: {
@@ -314,15 +317,13 @@ export const commands: Readonly<Record<string, Command>> = {
   secret: {
     group: "operations",
     summary: "list and rotate generated Secrets",
-    words: ["list", "rotate NAME"],
-    options: [...cluster, "timeout", "secret-only", "json"],
+    ...verbs([...cluster, "timeout"], { list: ["json"], "rotate NAME": ["secret-only"] }),
     load: async () => (await import("./commands/secret.ts")).secret,
   },
   ui: {
     group: "operations",
     summary: "print a login token for Headlamp, or the password of Grafana",
-    words: ["token", "password"],
-    options: [...cluster, "duration"],
+    ...verbs(cluster, { token: ["duration"], password: [] }),
     load: async () => (await import("./commands/ui.ts")).ui,
   },
   completion: {
@@ -335,8 +336,7 @@ export const commands: Readonly<Record<string, Command>> = {
   local: {
     group: "clusters",
     summary: "manage the local cluster's hosts on this machine",
-    words: ["start", "stop", "status", "remove", "reset"],
-    options: ["stack", "json"],
+    ...verbs(["stack"], { start: [], stop: [], status: ["json"], remove: [], reset: [] }),
     load: async () => (await import("./commands/local.ts")).main,
   },
 };

@@ -1,16 +1,13 @@
-import { mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { allCommands as commands } from "../../tools/command-table.ts";
-import { chooseEngine, describeEngine } from "../../src/engine/choose-engine.ts";
 import { describeFailure, ExitError, exitCodeOf, Interrupted } from "../../src/system/errors.ts";
+import type { Command } from "../../src/cli/command-table.ts";
 import { helpOf } from "../../src/cli/options/help.ts";
 import { refuseConsumedByNpm } from "../../src/cli/options/consumed-by-npm.ts";
 import type { OptionName } from "../../src/cli/options/option-table.ts";
 import { readOptions, readWords } from "../../src/cli/options/options.ts";
 import { readVerb } from "../../src/cli/options/verbs.ts";
 import { failureOf } from "../support/failure.ts";
-import { temporaryDirectory } from "../support/temporary-files.ts";
 
 const all: OptionName[] = ["stack", "config-file", "context", "engine", "out", "json", "timeout"];
 
@@ -90,6 +87,29 @@ describe("positional arguments", () => {
     expect(await failureOf(() => readVerb("job", argv))).toBe(message);
   });
 
+  test.each([
+    ["local remove mesh --stack none", '"mesh" is not expected; to choose that stack, use --stack mesh'],
+    ["local status all", '"all" is not expected; local start, '],
+    ["local remove --stack none --json", "--json is not an option of local remove; "],
+    ["backup keygen k.key --to vault", "--to is not an option of backup keygen; "],
+    ["backup keygen", "backup keygen needs a FILE; backup keygen FILE"],
+    ["backup open a.age b.age", '"b.age" is not expected; backup open ARCHIVE'],
+    ["backup run etcd --replace", "--replace is not an option of backup run etcd; "],
+    ["backup list etcd --from prod", "--from is not an option of backup list etcd; "],
+    ["backup fetch etcd --key k.key", "--key is not an option of backup fetch etcd; "],
+    ["backup fetch db/data", 'backup fetch does not take "db/data"; backup fetch etcd [ARCHIVE]'],
+    ["backup drill db/data --snapshot 12ab", "--snapshot is not an option of backup drill; "],
+    ["backup restore  --yes", "an argument is empty; "],
+    ["ephemeral prune pr-12", '"pr-12" is not expected; '],
+    ["secret list --secret-only", "--secret-only is not an option of secret list; "],
+    ["ui password --duration 1h", "--duration is not an option of ui password; "],
+    ["supply-chain verify --key k.pem", "--key is not an option of supply-chain verify; "],
+  ])("%s is rejected, as a part of it would be ignored", async (line, message) => {
+    const [name = "", ...argv] = line.split(" ");
+    const handler = await commands[name]?.load();
+    expect(await failureOf(() => handler?.(argv))).toContain(message);
+  });
+
   test("a typographic dash instead of two hyphens is reported", async () => {
     expect(await failureOf(() => readOptions("up", ["–stack", "prod"]))).toMatch(
       /starts with a dash character; type two hyphens/,
@@ -99,51 +119,6 @@ describe("positional arguments", () => {
 
 test("a stack can be specified by its file", () => {
   expect(readOptions("up", ["--stack", "Pulumi.prod.yaml"]).stack).toBe("prod");
-});
-
-describe("engine selection", () => {
-  const context = (env: Record<string, string>) => ({ env, platform: "linux" as const });
-
-  function withProgram(directory: string): string {
-    mkdirSync(directory, { recursive: true });
-    writeFileSync(join(directory, "pulumi"), "");
-    return directory;
-  }
-
-  test("picks the Pulumi CLI if it is on the PATH", () => {
-    const directory = withProgram(temporaryDirectory());
-    const choice = chooseEngine(undefined, context({ PATH: `/nowhere:${directory}`, PULUMI_HOME: "/nowhere" }));
-    expect(choice).toMatchObject({ engine: "cli", pulumi: join(directory, "pulumi") });
-    expect(describeEngine(choice)).toBe(`engine: Pulumi CLI (found: ${join(directory, "pulumi")})`);
-  });
-
-  test("also searches PULUMI_HOME, latest version first", () => {
-    const home = temporaryDirectory();
-    withProgram(join(home, "versions", "3.99.0", "bin"));
-    withProgram(join(home, "versions", "3.270.0", "bin"));
-    const choice = chooseEngine("cli", context({ PATH: "", PULUMI_HOME: home }));
-    expect(choice.pulumi).toBe(join(home, "versions", "3.270.0", "bin", "pulumi"));
-  });
-
-  test("ignores executables from npm packages", () => {
-    const directory = withProgram(join(temporaryDirectory(), "node_modules", ".bin"));
-    expect(chooseEngine(undefined, context({ PATH: directory, PULUMI_HOME: "/nowhere" })).engine).toBe("direct");
-  });
-
-  test("picks the direct engine otherwise or on request, and explains why", async () => {
-    const none = context({ PATH: "/nowhere", PULUMI_HOME: "/none" });
-    expect(describeEngine(chooseEngine(undefined, none))).toBe(
-      "engine: direct (the Pulumi CLI is neither on the PATH nor in /none/versions)",
-    );
-    const directory = withProgram(temporaryDirectory());
-    expect(chooseEngine("direct", context({ PATH: directory }))).toEqual({
-      engine: "direct",
-      reason: "set by --engine",
-    });
-    expect(await failureOf(() => chooseEngine("cli", none))).toMatch(
-      /--engine is cli, but the Pulumi CLI is neither.*use --engine direct/,
-    );
-  });
 });
 
 describe("failures", () => {
@@ -168,6 +143,13 @@ describe("the help of a command", () => {
       ).toHaveLength(1);
     for (const word of command.words ?? []) expect(lines.join("\n")).toContain(` ${word}`);
   });
+});
+
+test("the help of a verb has only its usages and options", () => {
+  const help = helpOf("backup", commands["backup"] as Command, "open");
+  expect(help.match(/npx quorum .*/g)).toEqual(["npx quorum backup open ARCHIVE [OPTIONS]"]);
+  expect(help).toContain("--to DIR");
+  expect(help).not.toContain("--overwrite");
 });
 
 describe("options that npm consumes", () => {

@@ -7,6 +7,7 @@ import { servingKinds, specOf, statusOf } from "../../engine/kubernetes/live-fie
 import { hasSucceeded, readinessOf } from "../../engine/kubernetes/readiness.ts";
 import { selects } from "../../engine/kubernetes/workload-pods.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
+import { unfinishedRestoreLines } from "../../plan/workloads/index.ts";
 import { mapLimited } from "../../system/concurrency.ts";
 import { allKinds, type LiveMember, type Member, readMembers } from "./live-app.ts";
 import { editedPaths } from "../../engine/inventory/kubectl-fields.ts";
@@ -108,6 +109,8 @@ function rowOf(
   const { readyReplicas, numberAvailable, desiredNumberScheduled } = statusOf(workload);
   const ready = readyReplicas ?? numberAvailable ?? 0;
   const desired = specOf(workload).replicas ?? desiredNumberScheduled ?? 0;
+  const unfinished = unfinishedRestoreLines(workload);
+  if (unfinished.length > 0) return { ready, desired, ...common, state: "restoring", problems: unfinished };
   const isPaused = specOf(workload).replicas === 0;
   const state = isPaused ? "paused" : readinessOf(workload).ready ? "ready" : ready < desired ? "starting" : "updating";
   return { ready, desired, ...common, state: diagnosis?.state ?? state };

@@ -1,5 +1,6 @@
+import { refuseUnfinishedRestores } from "../../engine/inventory/data-guards.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
-import { openStackCluster } from "../open-cluster.ts";
+import { openOwnStack } from "../open-cluster.ts";
 import { type Options, readWords } from "../options/options.ts";
 import { createRun } from "../run.ts";
 import { type LiveMember, readMembers, selectMembers } from "./live-app.ts";
@@ -19,7 +20,7 @@ const shell = ["sh", "-c", "command -v bash >/dev/null && exec bash || exec sh"]
 export async function readServiceCommand(verb: "exec" | "run", argv: readonly string[]): Promise<ServiceCommand> {
   const { words, options } = readWords(verb, argv);
   const [name, ...command] = words;
-  const { config, kubectl } = await openStackCluster(createRun(options).stack);
+  const { config, kubectl } = await openOwnStack(createRun(options).stack);
   if (name === undefined)
     throw new Error(
       `the service is missing; ${verb} SERVICE -- COMMAND, with ${list(Object.keys(config.services), "or") || "a service of quorum:services"}`,
@@ -27,6 +28,7 @@ export async function readServiceCommand(verb: "exec" | "run", argv: readonly st
   const [service] = await readMembers(kubectl, selectMembers(config, [name]));
   if (service === undefined || service.workloads.length === 0)
     throw new Error(`${name} is not deployed; run npx quorum up --stack ${options.stack}`);
+  refuseUnfinishedRestores(service.workloads);
   return { kubectl, options, service, command: command.length > 0 ? command : shell };
 }
 

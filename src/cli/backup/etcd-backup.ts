@@ -29,8 +29,7 @@ export interface EtcdBackupRun {
 }
 
 /** Generates a key pair: writes the private key to a file, and the public key to standard output. */
-export function keygen(file: string | undefined): number {
-  if (file === undefined) throw new Error(`backup keygen needs the name of a file; ${etcdUsage}`);
+export function keygen(file: string): number {
   if (existsSync(file))
     throw new Error(`${file} already exists, and may be the only key for archives; use another file`);
   const { recipient, identity } = makeIdentity();
@@ -43,13 +42,8 @@ export function keygen(file: string | undefined): number {
 }
 
 /** Opens an archive on this machine. */
-export async function open(
-  archive: string | undefined,
-  key: string | undefined,
-  to: string | undefined,
-): Promise<number> {
-  if (archive === undefined || to === undefined)
-    throw new Error(`backup open needs an archive and --to DIR; ${etcdUsage}`);
+export async function open(archive: string, key: string | undefined, to: string | undefined): Promise<number> {
+  if (to === undefined) throw new Error(`backup open needs --to DIR; ${etcdUsage}`);
   const { cluster, time, snapshot } = await openArchive(archive, key, to);
   printLine(
     `${to} has snapshot.db and kubernetes/ of ${cluster}, of ${time}: revision ${snapshot.revision}, ${snapshot.keys} keys`,

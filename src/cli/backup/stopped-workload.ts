@@ -13,6 +13,13 @@ import {
 } from "../../engine/kubernetes/live-fields.ts";
 import { findHome } from "../../engine/inventory/find-home.ts";
 import { Lease } from "../../engine/inventory/lease.ts";
+import { withoutKeys } from "../../plan/util/index.ts";
+import {
+  replicasAnnotation,
+  unfinishedAnnotation,
+  type UnfinishedClaims,
+  unfinishedClaims,
+} from "../../plan/workloads/index.ts";
 
 /** A workload whose pods are stopped while its volumes change. */
 export interface StoppedWorkload {
@@ -20,8 +27,8 @@ export interface StoppedWorkload {
   readonly name: string;
   readonly object: KubeObject;
   readonly replicas: number;
-  /** Whether an earlier run stopped it and was interrupted. */
-  readonly interrupted: boolean;
+  /** The claims for which earlier runs keep it stopped; undefined if none has stopped it. */
+  readonly unfinished: UnfinishedClaims | undefined;
   /** Flux applies it, and must not start its pods again in the meantime. */
   readonly byFlux: boolean;
 }
@@ -32,8 +39,13 @@ export interface WorkloadRun {
   readonly timeoutSeconds: number;
 }
 
-/** Annotation of a stopped workload: how many pods it had. */
-const replicasAnnotation = "quorum.dev/replicas-before-restore";
+/** A command that replaces the data of claims. */
+export interface ClaimOperation {
+  readonly claims: readonly string[];
+  /** The arguments of quorum that repeat it. */
+  readonly command: readonly string[];
+}
+
 /** Annotation with which Flux ignores an object. */
 const reconciles = "kustomize.toolkit.fluxcd.io/reconcile";
 
@@ -62,22 +74,74 @@ export async function findWorkload(
     throw new Error(
       `Argo CD syncs ${kind} ${namespace}/${name} automatically, and would start its pods again; turn automated sync off until this command has ended (argocd app set APPLICATION --sync-policy none)`,
     );
-  const before = annotationsOf(object)[replicasAnnotation];
-  const interrupted = replicas === 0 && before !== undefined;
-  const byFlux = entryOf(object)?.tool === "flux";
-  return { kind, name, object, replicas: interrupted ? Number(before) : replicas, interrupted, byFlux };
+  const unfinished = unfinishedClaims(object);
+  const before = unfinished === undefined ? replicas : Number(annotationsOf(object)[replicasAnnotation]);
+  return { kind, name, object, replicas: before, unfinished, byFlux: entryOf(object)?.tool === "flux" };
 }
 
+/** Whether an earlier run may have left a claim incomplete. Earlier releases did not record which claim they restored. */
+export function wasInterrupted({ unfinished }: StoppedWorkload, claim: string): boolean {
+  return unfinished !== undefined && (Object.hasOwn(unfinished, claim) || Object.keys(unfinished).length === 0);
+}
+
+/** Stops the pods, and records the operation on the workload, so that every command knows of it until it has finished. */
 export async function stopWorkload(
-  { kubectl, namespace }: WorkloadRun,
-  { kind, name, replicas, interrupted, byFlux }: StoppedWorkload,
+  run: WorkloadRun,
+  workload: StoppedWorkload,
+  operation: ClaimOperation,
 ): Promise<void> {
-  if (interrupted) return;
-  const annotations = { [replicasAnnotation]: String(replicas), ...(byFlux && { [reconciles]: "disabled" }) };
-  const patch = { metadata: { annotations }, spec: { replicas: 0 } };
-  // A single patch, so that the previous number of replicas is always recorded when the pods are deleted.
-  await kubectl.call(["patch", kind, name, "-n", namespace, "--type", "merge", "-p", JSON.stringify(patch)]);
-  printLine(`stopped ${kind} ${name}`);
+  await recordClaims(run, workload, claimsAfter(workload, operation, operation.claims));
+  if (workload.unfinished === undefined) printLine(`stopped ${workload.kind} ${workload.name}`);
+}
+
+/**
+ * Records the end of an operation.
+ *
+ * @param incomplete the claims of the operation that may be incomplete
+ * @returns the workloads that can start, as none of their claims is incomplete, by this operation or by another
+ */
+export async function endOperation(
+  run: WorkloadRun,
+  workloads: readonly StoppedWorkload[],
+  operation: ClaimOperation,
+  incomplete: readonly string[],
+): Promise<StoppedWorkload[]> {
+  const complete: StoppedWorkload[] = [];
+  for (const workload of workloads) {
+    const claims = claimsAfter(workload, operation, incomplete);
+    if (Object.keys(claims).length === 0) complete.push(workload);
+    else await recordClaims(run, workload, claims);
+    for (const [claim, command] of Object.entries(claims))
+      printLine(
+        `${workload.kind} ${workload.name} stays stopped, as claim ${claim} may be incomplete; to finish it, run npx quorum ${command.join(" ")}`,
+      );
+  }
+  return complete;
+}
+
+function claimsAfter(
+  { unfinished = {} }: StoppedWorkload,
+  { claims, command }: ClaimOperation,
+  incomplete: readonly string[],
+): UnfinishedClaims {
+  return { ...withoutKeys(unfinished, ...claims), ...Object.fromEntries(incomplete.map((claim) => [claim, command])) };
+}
+
+/** A single patch, so that the previous number of replicas is always recorded when the pods are deleted. */
+async function recordClaims(
+  { kubectl, namespace }: WorkloadRun,
+  { kind, name, replicas, byFlux }: StoppedWorkload,
+  claims: UnfinishedClaims,
+): Promise<void> {
+  const annotations = {
+    [replicasAnnotation]: String(replicas),
+    [unfinishedAnnotation]: JSON.stringify(claims),
+    ...(byFlux && { [reconciles]: "disabled" }),
+  };
+  const patch = JSON.stringify({ metadata: { annotations }, spec: { replicas: 0 } });
+  await kubectl.call(["patch", kind, name, "-n", namespace, "--type", "merge", "-p", patch], {
+    evenIfInterrupted: true,
+  });
 }
 
 /**
@@ -114,7 +178,11 @@ export async function scaleBack(
   { kubectl, namespace }: WorkloadRun,
   { kind, name, replicas, byFlux }: StoppedWorkload,
 ): Promise<void> {
-  const annotations = { [replicasAnnotation]: null, ...(byFlux && { [reconciles]: null }) };
+  const annotations = {
+    [replicasAnnotation]: null,
+    [unfinishedAnnotation]: null,
+    ...(byFlux && { [reconciles]: null }),
+  };
   const patch = { metadata: { annotations }, spec: { replicas } };
   const args = ["patch", kind, name, "-n", namespace, "--type", "merge", "-p", JSON.stringify(patch)];
   await kubectl.call(args, { evenIfInterrupted: true });

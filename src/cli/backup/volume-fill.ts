@@ -14,15 +14,17 @@ import {
 import { sharedClaimOf } from "../../plan/services/index.ts";
 import { count } from "../../plan/util/index.ts";
 import { pause, refuseIfInterrupted } from "../../system/process.ts";
+import { refuseUnfinishedRestores } from "../../engine/inventory/data-guards.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { getMany, getOne } from "../../engine/kubernetes/read-objects.ts";
-import { openStackCluster } from "../open-cluster.ts";
+import { openOwnStack } from "../open-cluster.ts";
 import { createRun } from "../run.ts";
 import { printLine } from "../output.ts";
 import type { Options } from "../options/options.ts";
 import { specOf, statusOf, templateOf } from "../../engine/kubernetes/live-fields.ts";
 import { type FillSource, openFillSource } from "./fill-source.ts";
 import {
+  endOperation,
   findWorkload,
   leaseOfStack,
   namesClaim,
@@ -31,6 +33,7 @@ import {
   type StoppedWorkload,
   stopWorkload,
   waitUntilUnused,
+  wasInterrupted,
   type WorkloadRun,
 } from "./stopped-workload.ts";
 
@@ -47,7 +50,7 @@ export interface FillTarget {
  * files have arrived.
  */
 export async function fillVolume(target: FillTarget, source: string, options: Options): Promise<number> {
-  const { config, kubectl } = await openStackCluster(createRun(options).stack);
+  const { config, kubectl } = await openOwnStack(createRun(options).stack);
   const { claim, mountPath } = claimOf(target, config);
   const service = config.services[target.service] as Config["services"][string];
   const files = await openFillSource(source);
@@ -63,6 +66,10 @@ export async function fillVolume(target: FillTarget, source: string, options: Op
       `the claim ${namespace}/${claim} does not exist yet; npx quorum up --stack ${options.stack} creates it`,
     );
   const workloads = await workloadsWith(run, claim);
+  // The files of a fill may be only a part of the volume, so they do not finish a restore.
+  refuseUnfinishedRestores(
+    workloads.flatMap(({ unfinished, object }) => (unfinished?.[claim]?.[0] === "backup" ? object : [])),
+  );
   const name = `${target.service}/${target.volume}`;
   const pods = workloads.map(({ kind, name: workload }) => `${kind} ${workload}`).join(", ");
   if (options.yes !== true) {
@@ -76,8 +83,13 @@ export async function fillVolume(target: FillTarget, source: string, options: Op
     return 0;
   }
   await using _lease = await leaseOfStack(kubectl, options.stack, config.owner);
+  const path = [name, target.directory].filter((part) => part !== "").join("/");
+  const operation = {
+    claims: [claim],
+    command: ["fill", path, "SOURCE", "--overwrite", "--yes", "--stack", options.stack],
+  };
   try {
-    for (const workload of workloads) await stopWorkload(run, workload);
+    for (const workload of workloads) await stopWorkload(run, workload, operation);
     // The pod of a run that was killed.
     await removePod(run, claim);
     await waitUntilUnused(run, claim);
@@ -93,15 +105,17 @@ export async function fillVolume(target: FillTarget, source: string, options: Op
     const tools = imageReference(config.images.catalog, "node", config.images.mirror);
     await copyFiles(run, { claim, template, environment, images: [template.image, tools] }, files);
   } catch (error) {
-    for (const workload of workloads) {
+    const incomplete = workloads.some((workload) => wasInterrupted(workload, claim)) ? [claim] : [];
+    for (const workload of await endOperation(run, workloads, operation, incomplete)) {
       await scaleBack(run, workload);
       printLine(`scaled ${workload.kind} ${workload.name} back to ${count(workload.replicas, "pod")}`);
     }
     throw error;
   }
-  for (const workload of workloads) await startWorkload(run, workload, `the files are in ${name}`);
+  const complete = await endOperation(run, workloads, operation, []);
+  for (const workload of complete) await startWorkload(run, workload, `the files are in ${name}`);
   printLine(`${name} has the files of ${files.name}`);
-  return 0;
+  return complete.length === workloads.length ? 0 : 1;
 }
 
 /** @throws if the stack has no such volume of its own */

@@ -1,14 +1,16 @@
 import { boundedName, drillOf, untouchedExitCode, type VolumeBackupPlan } from "../../plan/platform/index.ts";
 import { managedLabels } from "../../../components/platform/managed-labels.ts";
 import { specOf } from "../../engine/kubernetes/live-fields.ts";
-import { type BackupRun, cronJobOf, nameOf, sourcesOf } from "./volume-backups.ts";
+import { type BackupRun, cronJobOf, nameOf, sourcesOf, volumeOf } from "./volume-backups.ts";
 import { printLine } from "../output.ts";
+import { Interrupted } from "../../system/errors.ts";
 import { pause } from "../../system/process.ts";
 import { getMany, getOne } from "../../engine/kubernetes/read-objects.ts";
 import { secretRunOf, waitForRestarts } from "./generated-secrets.ts";
 import { conditionsOf } from "../jobs/job-end.ts";
 import { restoreSecrets } from "./restore-secrets.ts";
 import {
+  endOperation,
   findWorkload,
   isFinished,
   leaseOfStack,
@@ -17,6 +19,7 @@ import {
   type StoppedWorkload,
   stopWorkload,
   waitUntilUnused,
+  wasInterrupted,
   type WorkloadRun,
 } from "./stopped-workload.ts";
 import { requestOf, requestText, type RestoreReport, volumeJob, waitForVolumeJob } from "./volume-jobs.ts";
@@ -56,17 +59,28 @@ export async function restoreVolumes(run: BackupRun, request: RestoreRequest): P
   // Before anything is stopped, as these can fail.
   const jobs = await Promise.all(backups.map(async (each) => ({ each, ...(await restoreJob(run, request, each)) })));
   await using _lease = await leaseOfStack(kubectl, options.stack, run.config.owner);
-  for (const workload of workloads) await stopWorkload(context(run), workload);
+  const operation = { claims: backups.map(({ claim }) => claim), command: commandOf(run, first, request) };
+  for (const workload of workloads) await stopWorkload(context(run), workload, operation);
   const outcomes: Outcome[] = [];
-  for (const job of jobs) outcomes.push(await restoreOne(run, job, workloads));
-  if (outcomes.some(({ state }) => state === "half")) return 1;
+  try {
+    for (const job of jobs) outcomes.push(await restoreOne(run, job, workloads));
+  } catch (error) {
+    if (error instanceof Interrupted && workloads.length > 0)
+      printLine(
+        `the restore is unfinished, so the service stays stopped; run npx quorum ${operation.command.join(" ")}`,
+      );
+    throw error;
+  }
+  const incomplete = operation.claims.filter((_, index) => outcomes[index]?.state === "half");
+  const complete = await endOperation(context(run), workloads, operation, incomplete);
+  if (incomplete.length > 0) return 1;
   const isRestored = outcomes.every(({ state }) => state === "restored");
   const report = isRestored && request.into === undefined ? outcomes[0]?.report : undefined;
   const isOwn = (request.from?.split("/")[0] ?? options.stack) === options.stack;
   const secrets =
     report && (await restoreSecrets(run, first, report, request.secrets ? "all" : isOwn ? "lost" : "none"));
   const done = isRestored ? "the data is restored" : "the volume is unchanged";
-  await Promise.all(workloads.map((workload) => startWorkload(context(run), workload, done)));
+  await Promise.all(complete.map((workload) => startWorkload(context(run), workload, done)));
   // Only now: until the pods have started, an existing Job shows a later run what is already done.
   for (const each of backups) await removeJob(run, each);
   await waitForRestarts(secretRunOf(run.config, kubectl, options), secrets?.restarted ?? []);
@@ -74,7 +88,20 @@ export async function restoreVolumes(run: BackupRun, request: RestoreRequest): P
     throw new Error(
       `the files of ${nameOf(first)} are restored, but the database rejects this cluster's password, so its clients are locked out; set the password that it had at the backup, or reset it as the database's manual says`,
     );
-  return isRestored ? 0 : 1;
+  return isRestored && complete.length === workloads.length ? 0 : 1;
+}
+
+/** The arguments of quorum that repeat a restore. */
+function commandOf({ backups, options }: BackupRun, first: VolumeBackupPlan, request: RestoreRequest): string[] {
+  const { snapshot, from, overwrite, secrets } = request;
+  return [
+    ...["backup", "restore", backups.length === 1 ? nameOf(first) : volumeOf(first)],
+    ...(snapshot === "latest" ? [] : ["--snapshot", snapshot]),
+    ...(from === undefined ? [] : ["--from", from]),
+    ...(overwrite ? ["--overwrite"] : []),
+    ...(secrets ? ["--with-secrets"] : []),
+    ...["--yes", "--stack", options.stack],
+  ];
 }
 
 /** Context for stopping and starting a workload. */
@@ -96,8 +123,8 @@ async function describe(
   ];
   for (const workload of workloads)
     lines.push(
-      workload.interrupted
-        ? `  ${workload.kind} ${namespace}/${workload.name} is stopped by an incomplete restore, which this one resumes`
+      workload.unfinished !== undefined
+        ? `  ${workload.kind} ${namespace}/${workload.name} is stopped by an incomplete restore`
         : `  stop ${workload.kind} ${namespace}/${workload.name}: ${workload.replicas} pods, the service is down during the restore`,
     );
   for (const each of backups) {
@@ -106,7 +133,7 @@ async function describe(
     lines.push(
       present === undefined
         ? `  create the missing claim ${claim} and restore the data`
-        : request.overwrite
+        : request.overwrite || workloads.some((workload) => wasInterrupted(workload, claim))
           ? `  back up the data of claim ${claim} as before-restore, then REPLACE all of it`
           : `  restore the data of claim ${claim}, only if it is empty (--overwrite replaces existing data)`,
     );
@@ -163,7 +190,8 @@ async function restoreOne(
     throw new Error(
       `another restore of ${nameOf(each)} is running (Job ${namespace}/${request.name}); wait until it ends`,
     );
-  const done = isSame && workloads.some(({ interrupted }) => interrupted) && conditionsOf(earlier).includes("Complete");
+  const isResumed = workloads.some((workload) => wasInterrupted(workload, claim));
+  const done = isSame && isResumed && conditionsOf(earlier).includes("Complete");
   if (!running && !done) {
     if (earlier !== undefined) await removeJob(run, each);
     await waitUntilUnused(context(run), claim);
@@ -175,13 +203,12 @@ async function restoreOne(
   for (const line of lines) printLine(`  ${line}`);
   if (succeeded) return { state: "restored", report };
   // An interrupted run can have left a new database without a mark.
-  const isDoubtful = each.dump?.needsEmptyVolume === true && workloads.some(({ interrupted }) => interrupted);
+  const isDoubtful = each.dump?.needsEmptyVolume === true && isResumed;
   if (exitCode === untouchedExitCode && !isDoubtful) return { state: "refused" };
-  const stopped = workloads.map(({ kind, name }) => `, so ${kind} ${name} stays stopped`).join("");
-  printLine(`claim ${claim} may be incomplete${stopped}; fix the error above and run the same command again`);
+  printLine(`claim ${claim} may be incomplete; fix the error above and run the same command again`);
   if (request.overwrite)
     printLine(
-      `to go back, restore the snapshot with the tag before-restore: npx quorum backup list ${nameOf(each)} shows its ID`,
+      `to go back, restore the last snapshot that has the tag before-restore, but not resumed: npx quorum backup list ${nameOf(each)} shows its ID`,
     );
   return { state: "half" };
 }

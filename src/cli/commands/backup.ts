@@ -1,10 +1,10 @@
 import type { VolumeBackupPlan } from "../../plan/platform/index.ts";
-import { list } from "../../plan/util/index.ts";
 import { stackBackups } from "../../plan/workloads/index.ts";
-import { type Options, readWords } from "../options/options.ts";
-import { openStackCluster } from "../open-cluster.ts";
+import type { Options } from "../options/options.ts";
+import { openOwnStack } from "../open-cluster.ts";
 import { createRun } from "../run.ts";
 import { restoreVolumes } from "../backup/volume-restore.ts";
+import { refuseUnfinishedClaims } from "../backup/unfinished-restore.ts";
 import { resolveUserPath } from "../options/user-path.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";
 import { drillLocally, etcdUsage, fetchArchive, keygen, listArchives, open, runTask } from "../backup/etcd-backup.ts";
@@ -17,70 +17,52 @@ import {
   runAll,
   volumeOf,
 } from "../backup/volume-backups.ts";
-import { refuseJson } from "../options/verbs.ts";
-
-const usage =
-  "for etcd: backup list|run|drill etcd, fetch, open, keygen; for volumes: backup list|check [SERVICE/VOLUME], run|drill SERVICE/VOLUME, or restore SERVICE/VOLUME [--from STACK] [--snapshot ID] [--into CLAIM] [--overwrite] [--with-secrets] [--yes]; `all` names every volume";
-
-/** The operations on volumes that take an option. */
-const operationsOf = {
-  from: ["restore", "list"],
-  snapshot: ["restore"],
-  into: ["restore"],
-  overwrite: ["restore"],
-  "with-secrets": ["restore"],
-  yes: ["restore"],
-  replace: ["run"],
-} satisfies Partial<Record<keyof Options, readonly string[]>>;
+import { readVerb } from "../options/verbs.ts";
 
 /** `npx quorum backup list | run | check | drill | restore`: the backups of a stack's volumes. */
 export async function backup(argv: string[]): Promise<number> {
-  const { words, options } = readWords("backup", argv);
-  const [verb = "", target, ...others] = words;
-  const [archive] = verb === "fetch" ? others.splice(0, 1) : [];
-  if (others.length > 0) throw new Error(`"${others.join(" ")}" is not expected; ${usage}`);
-  refuseJson(verb, options);
+  const { verb, target, rest, options } = readVerb("backup", argv);
   const { from, key, to } = options;
-  if (verb === "keygen") return keygen(target && resolveUserPath(target));
-  if (verb === "open") return open(target && resolveUserPath(target), key, to);
+  if (verb === "keygen") return keygen(resolveUserPath(target));
+  if (verb === "open") return open(resolveUserPath(target), key, to);
   if (target === "etcd") {
-    if (verb === "drill" && from !== undefined) return drillLocally(resolveUserPath(from), key);
-    const run = { ...(await openStackCluster(createRun(options).stack)), options };
+    if (verb === "check" || verb === "restore") throw new Error(`backup ${verb} does not support etcd; ${etcdUsage}`);
+    if (from !== undefined) return drillLocally(resolveUserPath(from), key);
+    if (key !== undefined)
+      throw new Error("--key needs --from ARCHIVE, as the drill in the cluster uses no key of yours");
+    const run = { ...(await openOwnStack(createRun(options).stack)), options };
     if (verb === "list") return listArchives(run);
-    if (verb === "run") return runTask(run, "backup");
-    if (verb === "drill") return runTask(run, "drill");
-    if (verb === "fetch") return fetchArchive(run, archive, to);
-    throw new Error(`backup ${verb} does not support etcd; ${etcdUsage}`);
+    if (verb === "fetch") return fetchArchive(run, rest[0], to);
+    return runTask(run, verb === "run" ? "backup" : "drill");
   }
-  if ((archive ?? key ?? to) !== undefined) throw new Error(`"${archive ?? "--key, --to"}" is only for etcd; ${usage}`);
-  refuseOptions(verb, target, options);
-  const { config, kubectl } = await openStackCluster(createRun(options).stack);
+  refuseOptions(target, options);
+  const { config, kubectl } = await openOwnStack(createRun(options).stack);
   const all = config.backup === undefined ? [] : stackBackups(await withObjects(config));
-  const backups = selectBackups(all, target === "all" ? undefined : target);
+  const backups = selectBackups(all, target === "all" || target === "" ? undefined : target);
   const run = { config, kubectl, options, namespace: namespaceOf(config, backups[0] as VolumeBackupPlan), backups };
   switch (verb) {
     case "list":
-      if (target === undefined) return listBackups(run);
+      if (target === "") return listBackups(run);
       return options.json ? printSnapshots(run) : runAll(run, { mode: "list" });
     case "run":
+      await refuseUnfinishedClaims(
+        kubectl,
+        config,
+        options.stack,
+        backups.map((each) => `${namespaceOf(config, each)}/${each.claim}`),
+      );
       return runAll(run, { mode: "backup", replace: options.replace });
     case "check":
     case "drill":
       return runAll(run, { mode: verb });
-    case "restore":
-      return restore(run);
     default:
-      throw new Error(`"${verb}" is not an operation of backup; ${usage}`);
+      return restore(run);
   }
 }
 
-function refuseOptions(verb: string, target: string | undefined, options: Options): void {
-  for (const [name, verbs] of Object.entries(operationsOf))
-    if (options[name as keyof typeof operationsOf] !== undefined && !verbs.includes(verb))
-      throw new Error(`--${name} is only for ${list(verbs)}; ${usage}`);
-  const { from, snapshot, into } = options;
-  if (target === undefined && (["run", "drill", "restore"].includes(verb) || from !== undefined))
-    throw new Error(`backup ${verb} needs SERVICE/VOLUME; ${usage}`);
+function refuseOptions(target: string, { from, snapshot, into }: Options): void {
+  if (target === "" && from !== undefined)
+    throw new Error("--from needs a volume, as in: npx quorum backup list db/data --from prod");
   if (snapshot !== undefined && !/^(latest|[0-9a-f]{4,64})$/.test(snapshot))
     throw new Error(
       `--snapshot is "${snapshot}", but it must be latest or an ID of: npx quorum backup list SERVICE/VOLUME`,

@@ -1,4 +1,7 @@
+import { refuseUnfinishedRestores } from "../../engine/inventory/data-guards.ts";
+import { readStoppedWorkloads } from "../backup/unfinished-restore.ts";
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
+import { openStackCluster } from "../open-cluster.ts";
 import { openEngine } from "../open-engine.ts";
 import { dataLossPrompt } from "../options/data-loss-prompt.ts";
 import { chooseCluster } from "../options/choose-cluster.ts";
@@ -19,6 +22,7 @@ export async function down(argv: string[]): Promise<number> {
     guardEphemeral,
     printEngine,
     refuseHandedOver,
+    refuseDuringRestore,
     destroy,
     removeReleases,
   ]);
@@ -28,6 +32,15 @@ export async function down(argv: string[]): Promise<number> {
 function refuseHandedOver({ stack }: Run): Promise<void> {
   const handBack = `npx quorum handover quorum --stack ${stack.name}`;
   return refuseDelivered(stack, () => `return it first with ${handBack}, then run down again`);
+}
+
+/** The workload is the record of a restore: without it, the next `up` would start on a retained claim that is incomplete. */
+async function refuseDuringRestore({ stack }: Run): Promise<void> {
+  // A cluster that does not respond, or does not exist, is reported by the engine.
+  const stopped = await openStackCluster(stack)
+    .then(({ config, kubectl }) => readStoppedWorkloads(kubectl, config, stack.name))
+    .catch(() => []);
+  refuseUnfinishedRestores(stopped);
 }
 
 async function destroy(run: Run): Promise<void> {

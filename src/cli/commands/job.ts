@@ -1,5 +1,9 @@
+import type { Config } from "../../config/parse.ts";
+import { namespaceRoleOf } from "../../plan/calls/index.ts";
+import { valueAt } from "../../plan/util/index.ts";
+import { refuseUnfinishedClaims } from "../backup/unfinished-restore.ts";
 import { type JobRun, listJobs, runJob } from "../jobs/job-runs.ts";
-import { openStackCluster } from "../open-cluster.ts";
+import { openOwnStack } from "../open-cluster.ts";
 import { createRun } from "../run.ts";
 import { readVerb } from "../options/verbs.ts";
 import { printLine } from "../output.ts";
@@ -7,7 +11,7 @@ import { printLine } from "../output.ts";
 /** `npx quorum job list | run NAME`: the jobs of a stack. */
 export async function job(argv: string[]): Promise<number> {
   const { verb, target, options } = readVerb("job", argv);
-  const { config, kubectl } = await openStackCluster(createRun(options).stack);
+  const { config, kubectl } = await openOwnStack(createRun(options).stack);
   const run: JobRun = {
     kubectl,
     jobs: config.jobs,
@@ -16,7 +20,20 @@ export async function job(argv: string[]): Promise<number> {
     log: printLine,
     now: () => new Date(),
   };
-  if (verb === "run") return runJob(run, target);
-  await listJobs(run, options.json);
-  return 0;
+  if (verb === "list") {
+    await listJobs(run, options.json);
+    return 0;
+  }
+  await refuseUnfinishedClaims(kubectl, config, options.stack, claimsOf(config, target));
+  return runJob(run, target);
+}
+
+/** The claims that a job mounts, as `NAMESPACE/NAME`. */
+function claimsOf({ jobs, namespaces }: Config, name: string): string[] {
+  const settings = Object.hasOwn(jobs, name) ? jobs[name] : undefined;
+  if (settings === undefined) return [];
+  return Object.values(settings.mounts).flatMap(({ source }) => {
+    const claim = valueAt(source, ["persistentVolumeClaim", "claimName"]);
+    return typeof claim === "string" ? [`${namespaces[namespaceRoleOf(settings)]}/${claim}`] : [];
+  });
 }

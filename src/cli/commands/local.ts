@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { loadStack } from "../../engine/stack-file/load-stack.ts";
-import { readWords } from "../options/options.ts";
+import { readVerb } from "../options/verbs.ts";
 import {
   ensureLocal,
   removeStackHosts,
@@ -10,20 +10,19 @@ import {
   status,
   stopLocal,
 } from "../../local/cluster.ts";
+import { existingHosts, ownerOf } from "../../local/hosts.ts";
 import { releaseLine } from "../../local/local-kubernetes.ts";
 import { localRequirements } from "../../local/requirements.ts";
 import { allowCompiling } from "../../local/toolchain/index.ts";
+import { list } from "../../plan/util/index.ts";
 import { stateDir } from "../../system/paths.ts";
-
-const usage = "npx quorum local start|stop|status|remove|reset [--stack S] [--json]";
 
 /** `npx quorum local`: manages the local hosts and their supporting services. */
 export async function main(argv: string[]): Promise<number> {
-  const {
-    words: [action],
-    options: { stack, json },
-  } = readWords("local", argv);
-  switch (action) {
+  const { verb, options } = readVerb("local", argv);
+  const { stack, stackOrigin, json } = options;
+  if (stackOrigin === undefined && (verb === "stop" || verb === "reset")) refuseOtherStacks(verb, stack);
+  switch (verb) {
     case "start": {
       allowCompiling();
       const needs = localRequirements(loadStack(stack), stack);
@@ -55,13 +54,19 @@ export async function main(argv: string[]): Promise<number> {
       await resetLocal(stack);
       console.log("removed: hosts, networks, disks and daemons of this project; the build cache is kept");
       return 0;
-    case "status":
-      return printStatus(json);
     default:
-      throw new Error(
-        `local is asked for ${action === undefined ? "nothing" : `"${action}"`}, but it knows start, stop, status, remove and reset; ${usage}`,
-      );
+      return printStatus(json);
   }
+}
+
+/** `stop` and `reset` act on all hosts. @throws if that is more than `--stack` asks for */
+function refuseOtherStacks(verb: string, stack: string): void {
+  const owners = existingHosts().flatMap((name) => ownerOf(name)?.stack ?? []);
+  const others = [...new Set(owners)].filter((owner) => owner !== stack);
+  if (others.length > 0)
+    throw new Error(
+      `--stack is "${stack}", but local ${verb} acts on the hosts of ${list(others)} too; omit --stack, or delete only this stack's hosts with npx quorum local remove --stack ${stack}`,
+    );
 }
 
 /** Exit code 1 if a component has crashed. */

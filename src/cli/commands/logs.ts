@@ -3,7 +3,7 @@ import { interrupt } from "../../system/process.ts";
 import { followMembers, linePrinter } from "../app/follow-logs.ts";
 import { readMembers, selectMembers } from "../app/live-app.ts";
 import { type LogLine, PodLogs } from "../app/pod-logs.ts";
-import { openStackCluster } from "../open-cluster.ts";
+import { openOwnStack } from "../open-cluster.ts";
 import { readWords } from "../options/options.ts";
 import { printLine, printToStderr } from "../output.ts";
 import { createRun } from "../run.ts";
@@ -16,7 +16,7 @@ export async function logs(argv: string[]): Promise<number> {
   const { words, options } = readWords("logs", argv);
   const since = options.since === undefined ? undefined : timeBefore(options.since);
   const tail = options.tail === undefined ? (since === undefined ? defaultTail : -1) : lineCount(options.tail);
-  const { config, kubectl } = await openStackCluster(createRun(options).stack);
+  const { config, kubectl } = await openOwnStack(createRun(options).stack);
   const members = selectMembers(config, words);
   const print = options.json ? (line: LogLine) => printLine(JSON.stringify(line)) : linePrinter(printLine, members);
   using podLogs = new PodLogs({ kubectl, print, since, showsUnmasked: true });

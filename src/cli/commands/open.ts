@@ -4,7 +4,7 @@ import { list, suggestion } from "../../plan/util/index.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { type Forward, forwardPort } from "../../system/port-forward.ts";
 import { pause } from "../../system/process.ts";
-import { openStackCluster } from "../open-cluster.ts";
+import { openOwnStack } from "../open-cluster.ts";
 import { readWords } from "../options/options.ts";
 import { printLine, printToStderr } from "../output.ts";
 import { createRun } from "../run.ts";
@@ -15,7 +15,7 @@ export async function open(argv: string[]): Promise<number> {
   const { words, options } = readWords("open", argv);
   if (words.length > 1) throw new Error(`"${words[1]}" is not expected; open takes one name`);
   const wanted = options.port === undefined ? undefined : portNumber(options.port);
-  const { config, kubectl } = await openStackCluster(createRun(options).stack);
+  const { config, kubectl } = await openOwnStack(createRun(options).stack);
   const target = chooseTarget(config, words[0]);
   const start = (port: number | undefined) => forwardPort(kubectl, target, port);
   let forward: Forward = await start(wanted ?? localPortOf(target.port))

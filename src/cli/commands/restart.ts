@@ -1,10 +1,11 @@
 import { serviceNamespaces } from "../../engine/diagnosis/cause.ts";
+import { refuseUnfinishedRestores } from "../../engine/inventory/data-guards.ts";
 import { readDelivery } from "../../engine/inventory/delivered.ts";
 import { servingKinds, specOf } from "../../engine/kubernetes/live-fields.ts";
 import { waitUntilReady } from "../../engine/kubernetes/wait.ts";
 import { list } from "../../plan/util/index.ts";
 import { type LiveMember, readMembers, selectMembers } from "../app/live-app.ts";
-import { openStackCluster } from "../open-cluster.ts";
+import { openOwnStack } from "../open-cluster.ts";
 import { readWords } from "../options/options.ts";
 import { printLine } from "../output.ts";
 import { createRun } from "../run.ts";
@@ -13,15 +14,16 @@ import { deployTimeoutSeconds } from "../options/deploy-timeout.ts";
 /** `npx quorum restart`: replaces the pods of services as a rollout does, and waits for the new ones. */
 export async function restart(argv: string[]): Promise<number> {
   const { words, options } = readWords("restart", argv);
-  const { config, kubectl } = await openStackCluster(createRun(options).stack);
+  const { config, kubectl } = await openOwnStack(createRun(options).stack);
   if (words.length === 0)
     throw new Error(`the service is missing; restart takes one or more of ${list(Object.keys(config.services))}`);
   const [members, tool] = await Promise.all([
     readMembers(kubectl, selectMembers(config, words), "deployments,statefulsets,daemonsets"),
     readDelivery(kubectl, options.stack, config.namespaces.apps),
   ]);
-  for (const member of members) refuseWithoutPods(member, options.stack);
   const workloads = members.flatMap((member) => member.workloads);
+  refuseUnfinishedRestores(workloads);
+  for (const member of members) refuseWithoutPods(member, options.stack);
   // Flux removes the fields of kubectl's own managers, which would restart the pods again.
   const manager = tool === "flux" ? ["--field-manager=flux-client-side-apply"] : [];
   const startedAt = performance.now();

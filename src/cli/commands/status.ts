@@ -7,7 +7,7 @@ import { interrupt, pause } from "../../system/process.ts";
 import { readStatus } from "../app/app-status.ts";
 import { type Member, selectMembers } from "../app/live-app.ts";
 import { type StatusReport, statusLines } from "../app/status-report.ts";
-import { openStackCluster } from "../open-cluster.ts";
+import { openOwnStack } from "../open-cluster.ts";
 import { type Options, readWords } from "../options/options.ts";
 import { printLine } from "../output.ts";
 import { readLatestRelease } from "../releases/latest-release.ts";
@@ -19,7 +19,7 @@ const fewServices = 5;
 /** `npx quorum status`: what runs, and what is wrong with it. Exits with code 1 if it finds a problem. */
 export async function status(argv: string[]): Promise<number> {
   const { words, options } = readWords("status", argv);
-  const { config, kubectl } = await openStackCluster(createRun(options).stack);
+  const { config, kubectl } = await openOwnStack(createRun(options).stack);
   const members = selectMembers(config, words);
   const checksAll = words.length > 0 || options.watch === true || Object.keys(config.services).length <= fewServices;
   const warnings = uncalledServiceWarnings(config, words.length === 0 ? undefined : words);

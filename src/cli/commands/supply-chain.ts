@@ -1,8 +1,7 @@
 import { generateKeyPairSync } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import type { Config } from "../../config/parse.ts";
-import type { OptionName } from "../options/option-table.ts";
-import { type Options, readWords } from "../options/options.ts";
+import type { Options } from "../options/options.ts";
 import { attachedLine, attachTo, imageProblems, stackImages } from "../supply-chain/stack-images.ts";
 import { resolveUserPath } from "../options/user-path.ts";
 import { readVerb } from "../options/verbs.ts";
@@ -13,18 +12,11 @@ import { createRun } from "../run.ts";
 /** Environment variable for the signing key's file, which keeps it off a pipeline's command lines. */
 export const signingKeyVariable = "QUORUM_SIGNING_KEY_FILE";
 
-const tasks: Readonly<Record<string, { readonly options: readonly OptionName[]; readonly run: Task }>> = {
-  attach: { options: ["stack", "config-file", "key"], run: attach },
-  verify: { options: ["stack", "config-file", "images-from"], run: verify },
-  keygen: { options: ["key"], run: keygen },
-};
-type Task = (options: Options) => Promise<number>;
-
 /** `npx quorum supply-chain`: SBOMs and signatures of images. */
 export async function supplyChain(argv: string[]): Promise<number> {
-  const { verb } = readVerb("supply-chain", argv);
-  const task = tasks[verb];
-  return task === undefined ? 1 : task.run(readWords(`supply-chain ${verb}`, argv, task.options).options);
+  const { verb, options } = readVerb("supply-chain", argv);
+  if (verb === "keygen") return keygen(options);
+  return verb === "attach" ? attach(options) : verify(options);
 }
 
 async function attach(options: Options): Promise<number> {

@@ -1,5 +1,5 @@
 import { stackUrls } from "../../plan/urls/index.ts";
-import { openStackCluster } from "../open-cluster.ts";
+import { openOwnStack } from "../open-cluster.ts";
 import { createRun } from "../run.ts";
 import { grafanaPassword, tokenMinutes, uiToken } from "../ui-token.ts";
 import { readVerb } from "../options/verbs.ts";
@@ -9,7 +9,7 @@ import { printLine, printToStderr } from "../output.ts";
 export async function ui(argv: string[]): Promise<number> {
   const { verb, options } = readVerb("ui", argv);
   const minutes = tokenMinutes(options.duration ?? "1h");
-  const { config, kubectl } = await openStackCluster(createRun(options).stack);
+  const { config, kubectl } = await openOwnStack(createRun(options).stack);
   if (verb === "password") {
     printLine(await grafanaPassword(kubectl, config));
     return 0;

@@ -6,6 +6,7 @@ import { openSession } from "../open-engine.ts";
 import type { Run } from "../run.ts";
 import { findLabelled, liveEntry, needsTransfer, replaceAll, transferFields } from "../../engine/inventory/adopt.ts";
 import { deliveredBy, isMarker } from "../../engine/inventory/delivered.ts";
+import { refuseUnfinishedRestores } from "../../engine/inventory/data-guards.ts";
 import { findHome } from "../../engine/inventory/find-home.ts";
 import { isOurs, type StackHome } from "../../engine/inventory/stack-home.ts";
 import {
@@ -56,6 +57,7 @@ export async function handOverTo(run: Run, tool: DeliveryTool, settings: HandOve
   );
   const { kubectl } = await openStackCluster(run.stack);
   const present = await findPresent(run, kubectl, desiredOf(deployable));
+  refuseUnfinishedRestores(present.objects);
   const title = toolTitles[tool];
   if (present.objects.length === 0)
     throw new Error(

@@ -1,7 +1,8 @@
 import { join } from "node:path";
-import { projectRoot } from "../../system/paths.ts";
+import { packageRoot } from "../../system/paths.ts";
 import { type Command, commands as userCommands, groups } from "../command-table.ts";
 import { optionLine } from "./option-table.ts";
+import { optionsOfUsages, usagesWith } from "./usages.ts";
 
 /** The commands with their summaries, by group. */
 export function commandList(commands: Readonly<Record<string, Command>>): string {
@@ -22,7 +23,7 @@ ${commandList(commands)}
 
 The options of a command: npx quorum COMMAND --help
 The installed version: npx quorum --version
-The manual, which messages call docs/: ${join(projectRoot, "docs")}`;
+The manual, which messages call docs/: ${join(packageRoot, "docs")}`;
 }
 
 /** A command as it is typed: only a checkout has those of the maintainers, as scripts. */
@@ -36,14 +37,21 @@ export function scriptLineOf(name: string, rest: string): string {
   return rest === "" ? npm : `${npm} -- ${rest}`;
 }
 
-/** The help text of one command: its usage, and each of its options. */
-export function helpOf(name: string, { summary, words = [""], options }: Command): string {
+/**
+ * The help text of one command: its usages, and each of their options.
+ *
+ * @param verb limits it to the usages with this verb, if there are any
+ */
+export function helpOf(name: string, command: Command, verb = ""): string {
+  const ofVerb = usagesWith(command, [verb]);
+  const words = ofVerb.length > 0 && command.optionsByUsage !== undefined ? ofVerb : (command.words ?? [""]);
+  const options = optionsOfUsages(command, words);
   const calls = words.map((word) => {
     const rest = [word, options.length > 0 ? "[OPTIONS]" : ""].filter((part) => part !== "").join(" ");
     return `  ${commandLineOf(name, rest)}`;
   });
   const lines = [...options.map((option) => optionLine(option, name)), ["-h, --help", "show this"] as const];
-  return `${summary}\n\n${calls.join("\n")}\n\n${columns(lines)}`;
+  return `${command.summary}\n\n${calls.join("\n")}\n\n${columns(lines)}`;
 }
 
 function columns(

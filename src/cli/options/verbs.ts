@@ -1,48 +1,63 @@
-import { commands } from "../command-table.ts";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { type Command, commands } from "../command-table.ts";
 import { didYouMean, list } from "../../plan/util/index.ts";
+import { projectRoot } from "../../system/paths.ts";
 import { type Options, readWords } from "./options.ts";
+import { isPlaceholder, optionsOfUsages, usagesWith } from "./usages.ts";
 
-/** A command's verb, such as `run`, and its target. */
+/** A command's verb, such as `run`, and its arguments. */
 export interface VerbAndTarget {
   readonly verb: string;
   /** Empty for a verb without a target. */
   readonly target: string;
+  /** The arguments after the target. */
+  readonly rest: readonly string[];
   readonly options: Options;
 }
 
 /**
- * Parses the arguments of a command that takes a verb and at most a name, according to its `words`: `list`, `run NAME`.
+ * Parses the arguments of a command with verbs by the first of its usages that fits, such as `list` or `run NAME`.
  *
- * @throws with the missing or unexpected argument, and every usage of the command
+ * @throws with an argument that is missing, or an argument or an option that this usage would ignore
  */
-export function readVerb(command: string, argv: readonly string[]): VerbAndTarget {
-  const forms = (commands[command]?.words ?? []).map((form) => form.split(" "));
-  const usage = list(
-    forms.map((form) => [command, ...form].join(" ")),
-    "or",
-  );
-  const { words, options } = readWords(command, argv);
+export function readVerb(name: string, argv: readonly string[]): VerbAndTarget {
+  const command = commands[name] as Command;
+  const describe = (usages: readonly string[]) =>
+    list(
+      usages.map((usage) => `${name} ${usage}`),
+      "or",
+    );
+  const all = usagesWith(command, []);
+  const { words, options } = readWords(name, argv);
   const [verb, target = "", ...rest] = words;
-  if (verb === undefined) throw new Error(`the operation is missing; ${usage}`);
-  const form = forms.find(([name]) => name === verb);
-  if (form === undefined) {
+  if (verb === undefined) throw new Error(`the operation is missing; ${describe(all)}`);
+  const ofVerb = usagesWith(command, [verb]);
+  if (ofVerb.length === 0) {
     const suggestion = didYouMean(
       verb,
-      forms.flatMap(([name = ""]) => name),
+      all.map((usage) => usage.replace(/ .*/, "")),
     );
     throw new Error(
-      `"${verb}" is not an operation of ${command}; ${suggestion === undefined ? usage : `did you mean ${command} ${suggestion}?`}`,
+      `"${verb}" is not an operation of ${name}; ${suggestion === undefined ? describe(all) : `did you mean ${name} ${suggestion}?`}`,
     );
   }
-  const [, argument] = form;
-  const [extra] = argument === undefined && target !== "" ? [target] : rest;
-  if (extra !== undefined) throw new Error(`"${extra}" is not expected; ${usage}`);
-  if (argument !== undefined && target === "") throw new Error(`${command} ${verb} needs a ${argument}; ${usage}`);
-  if (forms.some(([name]) => name === "list")) refuseJson(verb, options);
-  return { verb, target, options };
-}
-
-/** @throws if a verb that has no document is asked for one */
-export function refuseJson(verb: string, { json }: Options): void {
-  if (json && verb !== "list") throw new Error(`--json is only for list, not for ${verb}; remove it`);
+  // A command with few usages lists them all.
+  const allowed = describe(all.length > 5 ? ofVerb : all);
+  const [usage] = usagesWith(command, [verb, target]);
+  if (usage === undefined) throw new Error(`${name} ${verb} does not take "${target}"; ${allowed}`);
+  const parts = usage.split(" ");
+  // An unset variable of a script must not select everything.
+  if (words.includes("")) throw new Error(`an argument is empty; ${allowed}`);
+  const extra = words[parts.length];
+  if (extra !== undefined) {
+    const isStack = command.options.includes("stack") && existsSync(join(projectRoot, `Pulumi.${extra}.yaml`));
+    throw new Error(`"${extra}" is not expected; ${isStack ? `to choose that stack, use --stack ${extra}` : allowed}`);
+  }
+  const missing = parts.slice(words.length).find((part) => !part.startsWith("["));
+  if (missing !== undefined) throw new Error(`${name} ${verb} needs a ${missing}; ${allowed}`);
+  const title = [name, ...parts.filter((part) => !isPlaceholder(part))].join(" ");
+  // This rejects the options of the other usages.
+  readWords(title, argv, optionsOfUsages(command, [usage]));
+  return { verb, target, rest, options };
 }

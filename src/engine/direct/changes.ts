@@ -115,7 +115,7 @@ export async function planChanges(
   const existing = [...found, ...(remaining.length === 0 ? [] : await kubectl.get(remaining))];
   const before = existing.filter((item) => !leaving.includes(item) && isOurs(item.metadata.labels, home));
   // Before the dry run, whose errors for the same changes name no fix.
-  const guarded = { before, desired: inProgram, allowsEmpty, hasTargets: chosen !== undefined };
+  const guarded = { before, desired: inProgram, allowsEmpty, targets };
   const { replaced, adopted } = await guardData(kubectl, guarded);
   refuseForeign(
     candidates.filter(({ desired }) => !adopted.includes(desired)),

@@ -1,10 +1,17 @@
 import { knownImages } from "../../config/read-known-images.ts";
 import { ExitError } from "../../system/errors.ts";
 import { count, formatProblem, list, type Problem } from "../../plan/util/index.ts";
-import { type DataChange, dataChanges, replacedWorkloads, usedClaims } from "../../plan/workloads/index.ts";
+import {
+  type DataChange,
+  dataChanges,
+  replacedWorkloads,
+  unfinishedRestoreLines,
+  usedClaims,
+} from "../../plan/workloads/index.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
 import { specOf } from "../kubernetes/live-fields.ts";
-import { describe, type DesiredObject, identityOf, type KubeObject } from "../runtime/objects.ts";
+import { describe, type DesiredObject, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
+import type { Target } from "../targets.ts";
 import { keepClaims } from "./keep-claims.ts";
 import { resizeProblems } from "./resized-claims.ts";
 
@@ -16,8 +23,8 @@ interface GuardedChange {
   readonly before: readonly KubeObject[];
   /** All objects of the program. */
   readonly desired: readonly DesiredObject[];
-  /** Whether only some of them are applied, with `--target`. */
-  readonly hasTargets: boolean;
+  /** The objects that are applied, with `--target`; none for the whole stack. */
+  readonly targets: readonly Target[];
   /** `--allow-empty-volumes`. */
   readonly allowsEmpty: boolean;
 }
@@ -36,7 +43,14 @@ interface ClaimTransfer {
  * @throws ExitError with each change and its way out
  */
 export async function guardData(kubectl: Kubectl, change: GuardedChange): Promise<ClaimTransfer> {
-  const { before, desired, hasTargets, allowsEmpty } = change;
+  const { before, desired, targets, allowsEmpty } = change;
+  const isTarget = (workload: KubeObject) => {
+    const identity = identityOf(workload);
+    const urn = desired.find(({ key }) => key === keyOf(identity))?.urn;
+    return targets.some(({ names }) => names(identity, urn));
+  };
+  // With `--target`, the user can fix the cause of a failed restore without starting its service.
+  refuseUnfinishedRestores(targets.length === 0 ? before : before.filter(isTarget));
   const after = desired.map(({ object }) => object);
   const services = desired.flatMap(({ urn, object }) =>
     urn.includes("quorum:workload:Workload$kubernetes:apps/") ? [object.metadata.name] : [],
@@ -49,13 +63,19 @@ export async function guardData(kubectl: Kubectl, change: GuardedChange): Promis
       : dataChanges({ ...comparison, bound: await boundClaims(kubectl, usedClaims([...before, ...after])) });
   refuseChanges([...refusedOf(changes, allowsEmpty), ...(await resizeProblems(kubectl, before, after, services))]);
   const replaced = replacedWorkloads(before, after);
-  if (hasTargets && replaced.length > 0)
+  if (targets.length > 0 && replaced.length > 0)
     throw new Error(
       `another workload gets the volume of ${list(replaced.map(identityOf).map(describe))}, which must stop first; run up without --target`,
     );
   const inherited = new Set(usedClaims(replaced.filter(({ kind }) => kind === "StatefulSet")));
   const isInherited = (object: KubeObject) => object.kind === "PersistentVolumeClaim" && inherited.has(claimId(object));
   return { replaced, adopted: desired.filter(({ object }) => isInherited(object)) };
+}
+
+/** @throws ExitError if an unfinished restore keeps one of these workloads stopped */
+export function refuseUnfinishedRestores(workloads: readonly KubeObject[]): void {
+  const lines = workloads.flatMap(unfinishedRestoreLines);
+  if (lines.length > 0) throw new ExitError(`no object was changed: ${lines.join("\n")}`, refusedExitCode);
 }
 
 /** @throws ExitError if there are any */

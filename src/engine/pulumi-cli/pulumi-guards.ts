@@ -56,7 +56,7 @@ export async function guardStack(
     before,
     desired,
     allowsEmpty,
-    hasTargets: targets.length > 0,
+    targets,
   });
   return { adopts: adopted.length > 0, stopReplaced: () => stopReplaced(replaced, { kubectl, timeoutSeconds, log }) };
 }

@@ -4,7 +4,14 @@ export { backupNotes } from "./backup-notes.ts";
 export { stackBackups } from "./claim-backups.ts";
 export { claimUsers, isServing } from "./claim-users.ts";
 export { customWorkloads } from "./custom-workloads.ts";
-export { type DataChange, dataChanges, replacedWorkloads, usedClaims, volumeNameOf } from "./data-changes.ts";
+export { type DataChange, dataChanges, type DataRules, replacedWorkloads, usedClaims, volumeNameOf } from "./data-changes.ts";
+export {
+  replicasAnnotation,
+  unfinishedAnnotation,
+  type UnfinishedClaims,
+  unfinishedClaims,
+  unfinishedRestoreLines,
+} from "./unfinished-restores.ts";
 export { workloadEntries } from "./workload-entries.ts";
 export { type ImageSections, imagesByKey, type ServiceImages, workloadImages } from "./workload-images.ts";
 export { namespacesWithVolumes, volumeHolders } from "./volumes.ts";

@@ -7,7 +7,7 @@ import { namespaceRoleOf } from "../../plan/calls/index.ts";
 import type { ChartObject } from "../../plan/objects/index.ts";
 import { formatProblem, listOf, mapOf, type Problem, problemAt, valueAt } from "../../plan/util/index.ts";
 import { podVolumeName, scaleOf, sharedClaimOf } from "../../plan/services/index.ts";
-import { dataChanges, isServing, replacedWorkloads } from "../../plan/workloads/index.ts";
+import { dataChanges, isServing, replacedWorkloads, unfinishedRestoreLines } from "../../plan/workloads/index.ts";
 import { readAll, withCluster } from "../cluster/cluster-reads.ts";
 import type { StackContext } from "../context.ts";
 import { knownCluster, knownValue } from "../known-value.ts";
@@ -42,6 +42,8 @@ export async function guardVolumesOfPlainPulumi({ config, access, stack }: Stack
     const { app, [stackLabel]: of, [ownerLabel]: owner = config.owner } = mapOf(item.metadata["labels"]);
     return isServing(item) && app === item.metadata.name && of === stack && owner === config.owner;
   });
+  const unfinished = live.flatMap(unfinishedRestoreLines);
+  if (unfinished.length > 0) throw new pulumi.RunError(unfinished.join("\n"));
   const after = services.map(([name, service]) => {
     const workload = workloadOf(name, namespaceOf(service), service);
     // Kubernetes' own fields may move the data directory; its settings alone would then always differ from the cluster.

@@ -14,11 +14,11 @@ export interface ResticServer {
   stop(): void;
 }
 
-/** A restic REST server outside the cluster, on the bridge's address, where pods can reach it. */
-export async function startResticServer(port: number): Promise<ResticServer> {
+/** A restic REST server outside the cluster, on the bridge's address, where pods can reach it. @param flags of rclone */
+export async function startResticServer(port: number, ...flags: string[]): Promise<ResticServer> {
   const folder = mkdtempSync(join(tmpdir(), "quorum-restic-"));
   const address = `${gateway()}:${port}`;
-  const child = spawn("rclone", ["serve", "restic", "--addr", address, folder], { stdio: "ignore" });
+  const child = spawn("rclone", ["serve", "restic", "--addr", address, ...flags, folder], { stdio: "ignore" });
   await eventually("the backup server's first answer", 20, async () =>
     (await fetch(`http://${address}/`)).status < 500 ? true : undefined,
   );
