@@ -123,7 +123,7 @@ function needlessProblems(members: readonly HostFindings[]): Problem[] {
   const way =
     expired.length > 0
       ? `etcd's certificates have expired on ${list(expired)}: run \`npx quorum control-plane renew\``
-      : "start etcd on them (systemctl status kubelet; crictl ps -a --name etcd), which loses no data; if that is not possible, set --from survivor";
+      : "start etcd on them (systemctl status kubelet; pgrep -ax etcd), which loses no data; if that is not possible, set --from survivor";
   return [
     problemAt(hostsKey, {
       rule: `has ${sound.length} of ${members.length} members with their data (${list(sound.map(({ host }) => host))}), and ${quorum} are a quorum without a recovery`,
