@@ -8,6 +8,10 @@ on:
         description: The stack whose file has quorum:ephemeral.
         type: string
         default: preview
+      suffix:
+        description: Ends the name of each stack, so that repositories with the same cluster get different namespaces.
+        type: string
+        default: ""
       older-than:
         description: On a schedule, stacks are deleted whose last change is that long ago.
         type: string
@@ -57,7 +61,7 @@ jobs:
       cancel-in-progress: false
     env:
       TEMPLATE: ${{ inputs.template }}
-      STACK: pr-${{ github.event.pull_request.number }}
+      STACK: pr-${{ github.event.pull_request.number }}${{ inputs.suffix }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

@@ -182,7 +182,7 @@ function callers({ stacks, template, branch, uses, inputs }: Repository): Record
         "A stack for each pull request, until it closes.",
         "Ephemeral stacks",
         `  pull_request: { types: [opened, synchronize, reopened, closed] }\n${daily}`,
-        [job("stack", "ephemeral", comments, { template })],
+        [job("stack", "ephemeral", comments, { template, suffix: "-${{ github.repository_id }}" })],
       ),
     }),
   };

@@ -172,6 +172,9 @@ describe("init --github", () => {
     expect(await shop.shell("node $QUORUM config --stack site-20")).toMatch(
       /hostname: site-20\.shop\.example\.com # base\.yaml:\d+.*apiUrl: "\[secret\]"/s,
     );
+    // Pull request 12 of another repository must get other namespaces.
+    expect(shop.read(".github/workflows/quorum-ephemeral.yml")).toContain('suffix: "-${{ github.repository_id }}"');
+    expect(shop.read(".github/workflows/reusable-ephemeral.yml")).toMatch(/STACK: pr-.*\$\{\{ inputs\.suffix \}\}\n/);
     await ensurePart("actionlint", console.log);
     // actionlint does not know `queue` yet.
     await shop.shell(
