@@ -10,10 +10,13 @@ export interface PlatformSigns {
   /** Names of all API groups. */
   readonly groups: readonly string[];
   readonly webhooks: readonly LiveWebhooks[];
+  /** Names of the resources in the API auto.gke.io/v1. @default none */
+  readonly gkeResources?: readonly string[] | undefined;
 }
 
 /** The platform of a cluster; undefined if it has no special behavior or is not recognized. */
-export function platformOf({ gitVersion = "", nodes, groups, webhooks }: PlatformSigns): PlatformName | undefined {
+export function platformOf(signs: PlatformSigns): PlatformName | undefined {
+  const { gitVersion = "", nodes, groups, webhooks, gkeResources = [] } = signs;
   const hasLabel = (start: string) =>
     nodes.some(({ metadata }) => Object.keys(metadata.labels ?? {}).some((label) => label.startsWith(start)));
   const hasProvider = (start: string) => nodes.some(({ spec }) => spec?.providerID?.startsWith(start) === true);
@@ -22,7 +25,8 @@ export function platformOf({ gitVersion = "", nodes, groups, webhooks }: Platfor
   const hasImage = (name: string) => nodes.some(({ status }) => status?.nodeInfo?.osImage === name);
   if (groups.includes("security.openshift.io")) return "openshift";
   if (gitVersion.includes("-eks-")) return groups.includes("eks.amazonaws.com") ? "eks-auto" : "eks";
-  if (gitVersion.includes("-gke.")) return hasWebhook("warden-validating") ? "gke-autopilot" : "gke";
+  // GKE Standard also has Autopilot's webhook, and the other resources of that API.
+  if (gitVersion.includes("-gke.")) return gkeResources.includes("allowlistedworkloads") ? "gke-autopilot" : "gke";
   if (gitVersion.includes("+k3s"))
     return nodes.some(({ metadata }) => metadata.name.startsWith("k3d-")) ? "k3d" : "k3s";
   if (gitVersion.includes("+rke2")) return "rke2";

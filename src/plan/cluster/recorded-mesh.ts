@@ -20,7 +20,8 @@ export function meshProblems(cluster: ClusterRecord, mesh: MeshInputs): Problem[
   const key = "quorum:mesh.mode";
   const [first] = istio;
   if (mesh.mode === "install" && platform === "gke-autopilot") {
-    const fix = "use Cloud Service Mesh with mode existing, or set it to off";
+    const fix =
+      "use Cloud Service Mesh with mode existing, or set it to off; if the cluster is GKE Standard, run npx quorum inspect";
     return [problemAt(key, { value: '"install"', rule: "GKE Autopilot does not admit Istio's network plugin", fix })];
   }
   if (mesh.mode === "off" || first === undefined) return [];

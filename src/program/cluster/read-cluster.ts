@@ -95,6 +95,9 @@ export async function readCluster(
       nodes: (await lists.nodes()).items,
       groups: await lists.groups(),
       webhooks: await lists.webhooks(),
+      gkeResources: (await lists.groups()).includes("auto.gke.io")
+        ? (await read<{ resources?: { name: string }[] }>("/apis/auto.gke.io/v1"))?.resources?.map(({ name }) => name)
+        : undefined,
     }),
   );
   const enforcer = once(async () => {
