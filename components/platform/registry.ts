@@ -22,6 +22,8 @@ export interface RegistryArgs {
   readonly hostname: string;
   /** External port. @default 443 */
   readonly port?: number;
+  /** Annotations of its Service, which configure the load balancer in many clouds. @default none */
+  readonly annotations?: Readonly<Record<string, string>> | undefined;
   /** Content of an htpasswd file with bcrypt hashes. A change restarts the registry. */
   readonly htpasswd: pulumi.Input<string>;
   /** Size of the volume. A change replaces the StatefulSet; an existing volume keeps its size. @default 100 */
@@ -70,7 +72,7 @@ export class Registry extends pulumi.ComponentResource {
         parent,
       );
     }
-    const expose = { port: args.port ?? 443 };
+    const expose = { port: args.port ?? 443, annotations: args.annotations };
     const ports = [servicePort("https", expose.port)];
     this.service = selectingService(`${name}-service`, { metadata, expose, ports }, parent);
     // distribution reads its users only at startup: a change restarts the pod.

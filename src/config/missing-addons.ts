@@ -1,13 +1,10 @@
 import { type ManifestSources, objectsOf } from "../plan/calls/index.ts";
+import { loadBalancersOf, type LoadBalancerSources } from "../plan/cluster/index.ts";
 import { type IngressSources, issuersOf, stackIngresses } from "../plan/ingress/index.ts";
 import { list } from "../plan/util/index.ts";
-import { type ExposedPart, exposedParts } from "../plan/catalog/index.ts";
 import type { Config } from "./parse.ts";
 
 interface Stack extends IngressSources, Pick<Config, "ingress" | "mesh" | "loadBalancer" | "ui"> {
-  readonly services: Readonly<Record<string, IngressSources["services"][string] & Exposed>>;
-  readonly monitoring: IngressSources["monitoring"] & Readonly<Record<ExposedPart, Exposed>>;
-  readonly registry?: object | undefined;
   readonly controlPlane: {
     readonly mode: string;
     readonly local?: boolean;
@@ -16,16 +13,11 @@ interface Stack extends IngressSources, Pick<Config, "ingress" | "mesh" | "loadB
   readonly additions?: ManifestSources | undefined;
 }
 
-interface Exposed {
-  readonly enabled?: boolean;
-  readonly expose?: object | undefined;
-}
-
 /**
  * What a stack expects in the cluster that it creates, but does not install. These are no errors, as an administrator can install it
  * beside the stack.
  */
-export function missingAddonWarnings(config: Stack): string[] {
+export function missingAddonWarnings(config: Stack & LoadBalancerSources): string[] {
   const { controlPlane, ingress, mesh, additions = {} } = config;
   if (controlPlane.mode !== "kubeadm") return [];
   const objects = Object.values(additions).flatMap(objectsOf);
@@ -42,6 +34,7 @@ export function missingAddonWarnings(config: Stack): string[] {
     controlPlane.cloudProvider !== undefined ||
     config.loadBalancer !== undefined ||
     has(/^(IPAddressPool|CiliumLoadBalancerIPPool)$/);
+  const balanced = loadBalancersOf(config).map(({ name }) => name.replace(":ingress.expose", ":ingress.controller"));
   const hasController =
     ingress.controller !== "existing" || has(/^IngressClass$/, ingress.className) || has(/^Gateway$/);
   const hasIstio = mesh.mode !== "existing" || has(/^CustomResourceDefinition$/, "virtualservices.networking.istio.io");
@@ -50,7 +43,7 @@ export function missingAddonWarnings(config: Stack): string[] {
   );
   return [
     ...missing(
-      getsAddresses ? [] : loadBalancerKeys(config),
+      getsAddresses ? [] : balanced,
       "a load balancer",
       "serve HTTP through an ingress with quorum:ingress.expose.hostPorts: true, or set quorum:loadBalancer",
     ),
@@ -69,20 +62,5 @@ export function missingAddonWarnings(config: Stack): string[] {
       ),
     ),
     ...missing(hasIstio ? [] : ["quorum:mesh.mode existing"], "Istio", "set it to install"),
-  ];
-}
-
-/** The keys that create a Service of type LoadBalancer. */
-function loadBalancerKeys({ ingress, mesh, monitoring, registry, services, ui }: Stack): string[] {
-  const all: (readonly [string, Exposed])[] = [
-    ...Object.entries(services).map(([name, service]) => [`services.${name}`, service] as const),
-    ...exposedParts.map((name) => [`monitoring.${name}`, monitoring[name]] as const),
-    ["ui.headlamp", ui.headlamp],
-    ["mesh.kiali", mesh.kiali],
-  ];
-  return [
-    ...(ingress.controller === "existing" || ingress.expose.hostPorts === true ? [] : ["quorum:ingress.controller"]),
-    ...all.flatMap(([key, { enabled = true, expose }]) => (enabled && expose ? [`quorum:${key}.expose`] : [])),
-    ...(registry === undefined ? [] : ["quorum:registry"]),
   ];
 }

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { annotations } from "./containers.ts";
 import { volumeSize } from "./quantities.ts";
 import { dnsName, hostname, integer, localName, mapping, text, variantError } from "./shapes.ts";
 import { secretText } from "./remote-stores.ts";
@@ -6,6 +7,9 @@ import { secretText } from "./remote-stores.ts";
 const shared = {
   hostname: hostname("registry.example.com").describe("Hostname of the registry, for users and nodes."),
   port: integer(1, 65535, 443).default(443).describe("Port of the registry."),
+  annotations: annotations
+    .optional()
+    .describe("Annotations of its Service, which configure the load balancer of many clouds."),
   storageGiB: volumeSize(1, 65_536, 100).default(100).describe("Size of the volume in GiB."),
   tls: mapping({
     secretName: text("the name of a Secret", "registry-tls", dnsName, 253)

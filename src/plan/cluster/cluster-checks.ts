@@ -1,6 +1,7 @@
 import { list, type Problem, problemAt } from "../util/index.ts";
 import type { PlatformName } from "../enums/index.ts";
 import type { ServiceKeys, Slice, StackKeys } from "../../config/schema/slice.ts";
+import { type LoadBalancerSources, loadBalancerWarnings } from "./load-balancers.ts";
 import { ciliumWarnings, type MeshInputs, meshProblems } from "./recorded-mesh.ts";
 import type { ClusterRecord } from "./record.ts";
 
@@ -79,7 +80,7 @@ function claimProblems(
 }
 
 /** Settings that probably do not work as intended in the recorded cluster. */
-export function clusterWarnings(needs: ClusterRequirements): string[] {
+export function clusterWarnings(needs: ClusterRequirements & LoadBalancerSources): string[] {
   const { cluster, platform, services, ingress, monitoring } = needs;
   if (cluster === undefined) return [];
   const { policyEnforcer, ingressClasses: classes, metricsServer } = cluster;
@@ -91,10 +92,7 @@ export function clusterWarnings(needs: ClusterRequirements): string[] {
     ...(policyEnforcer === "none" ? [unenforced(cluster.platform)] : []),
     ...(cluster.rbac === false ? [withoutRbac] : []),
     ...ciliumWarnings(cluster, needs.mesh),
-    ...Object.entries(services).flatMap(([name, { expose }]) => {
-      const effect = expose && balancerNote(cluster, expose);
-      return effect === undefined ? [] : [`quorum:services.${name}.expose: ${effect}`];
-    }),
+    ...loadBalancerWarnings(cluster, needs),
     ...(withIngress.length > 0 && ingress.controller === "existing" && ingress.className === undefined && classes
       ? ingressNote(cluster, withIngress)
       : []),
@@ -123,32 +121,6 @@ const enforcement: Partial<Record<PlatformName, string>> = {
 function unenforced(platform: PlatformName | undefined): string {
   const fix = (platform && enforcement[platform]) ?? "install a network plugin that does, such as Cilium or Calico";
   return `nothing in the cluster enforces NetworkPolicies, so every pod can connect to every other one; ${fix}, then run npx quorum inspect`;
-}
-
-const schemeAnnotation = "service.beta.kubernetes.io/aws-load-balancer-scheme";
-const locationAnnotation = /^load-balancer\.hetzner\.cloud\/(location|network-zone)$/;
-/** Ports of the ingress controller that ships with k3s. */
-const traefikPorts = [80, 443];
-
-/** A note for an exposed Service that does not simply get a load balancer with a public address. */
-function balancerNote(
-  { platform, apis, ingressClasses }: ClusterRecord,
-  { port = 0, annotations = {} }: NonNullable<ClusterService["expose"]>,
-): string | undefined {
-  const keys = Object.keys(annotations);
-  if ((platform === "eks-auto" || apis.includes("elbv2.k8s.aws")) && !keys.includes(schemeAnnotation))
-    return `the load balancer is internal; for a public one, set the annotation ${schemeAnnotation}: internet-facing`;
-  if (apis.includes("metallb.io")) return undefined;
-  if (platform === "hetzner" && !keys.some((key) => locationAnnotation.test(key)))
-    return "without a location there is no load balancer; set the annotation load-balancer.hetzner.cloud/location";
-  if (platform === "kind")
-    return "it has no address until Cloud Provider KIND runs; use kubectl port-forward, or start it";
-  if (platform === "minikube") return "it has no address until `minikube tunnel` runs";
-  if (platform === "microk8s") return "it has no address without MetalLB; run `microk8s enable metallb`";
-  const hasTraefik = ingressClasses?.names.includes("traefik") === true;
-  if ((platform === "k3s" || platform === "k3d") && hasTraefik && traefikPorts.includes(port))
-    return `Traefik has port ${port} of every node, so it stays without an address; use ingress, or another port`;
-  return undefined;
 }
 
 function ingressNote(

@@ -8,6 +8,8 @@ export interface HarborSettings {
   readonly hostname: string;
   /** External port, 1 to 65535. */
   readonly port: number;
+  /** Annotations of its Service, which configure the load balancer in many clouds. @default none */
+  readonly annotations?: Readonly<Record<string, string>> | undefined;
   /** Size of the volume with the images. */
   readonly storageGiB: number;
   /** StorageClass of all its volumes. @default the cluster's default class */
@@ -59,7 +61,7 @@ export const harborImagePaths: Readonly<Record<string, readonly string[]>> = {
  */
 export function harborValues(settings: HarborSettings): Record<string, unknown> {
   const derived = (purpose: string, length: number) => derive(settings.internalSecret, purpose, length);
-  const { hostname, port, storageGiB, storageClassName, retain, tls, metrics } = settings;
+  const { hostname, port, storageGiB, storageClassName, retain, tls, metrics, annotations } = settings;
   const registryPassword = derived("registry-password", 32);
   const volume = (size: string) => ({
     size,
@@ -69,7 +71,7 @@ export function harborValues(settings: HarborSettings): Record<string, unknown> 
     expose: {
       type: "loadBalancer",
       tls: { enabled: true, certSource: "secret", secret: { secretName: tls.secretName } },
-      loadBalancer: { name: "harbor", ports: { httpPort: 80, httpsPort: port } },
+      loadBalancer: { name: "harbor", ports: { httpPort: 80, httpsPort: port }, ...(annotations && { annotations }) },
     },
     externalURL: `https://${hostname}${port === 443 ? "" : `:${port}`}`,
     existingSecretAdminPassword: harborAdminSecret.name,
