@@ -1,6 +1,6 @@
 import { allDashboardProblems } from "../../components/monitoring/dashboards.ts";
 import { ownSeverities, ruleProblems } from "../../components/monitoring/alert-rules.ts";
-import { clusterProblems } from "../plan/cluster/index.ts";
+import { clusterProblems, sharesAddresses } from "../plan/cluster/index.ts";
 import { connectionProblems } from "../plan/connections/index.ts";
 import { balancerImageProblems } from "../plan/control-plane/balancer/index.ts";
 import { etcdJobProblems } from "../plan/control-plane/etcd-jobs/index.ts";
@@ -73,6 +73,7 @@ type Check = (all: Sections, context: CheckContext) => readonly Problem[];
 /** The cross-section checks, in the order in which their problems are reported. */
 const checks: readonly Check[] = [
   ({ images }, { catalog }) => imageProblems(images, catalog),
+  missingRegistryProblems,
   (sections, { complete }) => (complete ? placeholderDigestProblems(sections) : []),
   ({ namespaces }) => namespaceProblems(namespaces),
   ({ platform, namespaces, security, storage, requestedParts: monitoring, ingress, mesh, controlPlane }) =>
@@ -157,11 +158,16 @@ const checks: readonly Check[] = [
       retain: storage.retain ?? !isLocal(controlPlane),
       generated: security.generatedSecrets,
     }),
-  ({ services }, context) => {
+  ({ services, cluster }, context) => {
     const { monitoring, ingress, registry, ui, mesh, controlPlane } = context.read;
     const local = controlPlane !== undefined && isLocal(controlPlane);
     const others = otherExposures({ monitoring, ingress, registry, ui, mesh, local });
-    return serviceProblems(services, { images: imageSources(context), others, oneAddress: local });
+    return serviceProblems(services, {
+      images: imageSources(context),
+      others,
+      oneAddress: local,
+      sharesAddresses: sharesAddresses(cluster),
+    });
   },
 ];
 
@@ -251,6 +257,21 @@ function imageProblems(images: Images, catalog: ImageCatalog): Problem[] {
     }
   }
   return problems;
+}
+
+/** Only a stack with images of its own needs a registry. */
+function missingRegistryProblems({ images }: Sections, { read: { monitoring, security } }: CheckContext): Problem[] {
+  const [user] = [
+    ...Object.keys(images.builds).map((name) => `quorum:images.builds.${name}`),
+    ...(monitoring?.dashboards.enabled === true ? ["the image of quorum:monitoring.dashboards"] : []),
+    ...(security?.signatures === undefined ? [] : ["quorum:security.signatures"]),
+  ];
+  if (images.registry !== "" || user === undefined) return [];
+  return oneProblem("quorum:images.registry", {
+    value: null,
+    rule: `${user} needs a registry that the nodes pull from`,
+    fix: "set its host, optionally with a port or path, for example localhost:5000",
+  });
 }
 
 /** Builds and services whose image still has the placeholder of Pulumi.prod.yaml. */

@@ -365,20 +365,29 @@ describe("an invalid configuration", () => {
       ],
     ],
     [
-      "two services on one port",
-      { ...good, services: { a: { ...service, expose: { port: 80 } }, b: { ...service, expose: { port: 80 } } } },
+      "two services on one port of an address",
+      {
+        ...good,
+        services: {
+          a: { ...service, expose: { port: 80, address: "192.0.2.80" } },
+          b: { ...service, expose: { port: 80, address: "192.0.2.80" } },
+        },
+      },
       [
-        "quorum:services.b.expose.port is 80, but quorum:services.a.expose already has that port; set another, or different hostnames",
+        "quorum:services.b.expose.port is 80, but quorum:services.a.expose already has that port at the same address; set another port or address",
       ],
     ],
     [
       "a service on Prometheus' port",
       {
-        ...withService({ expose: { port: 9090 } }),
-        monitoring: { prometheus: { expose: { port: 9090 } }, alertmanager: { unattended: true } },
+        ...withService({ expose: { port: 9090, hostname: "a.example.com" } }),
+        monitoring: {
+          prometheus: { expose: { port: 9090, hostname: "a.example.com" } },
+          alertmanager: { unattended: true },
+        },
       },
       [
-        "quorum:services.shop.expose.port is 9090, but quorum:monitoring.prometheus.expose already has that port; set another, or different hostnames",
+        "quorum:services.shop.expose.port is 9090, but quorum:monitoring.prometheus.expose already has that port at the same hostname; set another port or hostname",
       ],
     ],
     [
@@ -397,7 +406,7 @@ describe("an invalid configuration", () => {
       "no registry",
       { ...good, images: { builds: { app: { context: "app" } } } },
       [
-        "quorum:images.registry is missing, but it must be a registry host, optionally with a port or path; set it, for example to localhost:5000",
+        "quorum:images.registry is missing, but quorum:images.builds.app needs a registry that the nodes pull from; set its host, optionally with a port or path, for example localhost:5000",
       ],
     ],
     [
@@ -487,8 +496,8 @@ describe("an invalid configuration", () => {
       images: { registry: "UPPER", builds: { app: { context: "app" } } },
       services: {
         a: { ...service, replicas: "two" },
-        b: { ...service, expose: { port: 80 } },
-        c: { ...service, image: "none", expose: { port: 80 } },
+        b: { ...service, expose: { port: 80, hostname: "a.example.com" } },
+        c: { ...service, image: "none", expose: { port: 80, hostname: "a.example.com" } },
       },
       monitoring: good["monitoring"],
       controlPlane: { ...kubeadm, hosts: { a: host(11), b: host(11), c: host(12) } },

@@ -247,7 +247,7 @@ async function selectCluster(
     );
   // The nodes of a tool's cluster on this machine get images without one.
   const hasRegistry = registry !== undefined || toolCluster(context, await readKubeconfig()) !== undefined;
-  return { context, registry: registry ?? "localhost:5000", hasRegistry };
+  return { context, registry, hasRegistry };
 }
 
 /**

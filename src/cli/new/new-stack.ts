@@ -13,8 +13,8 @@ export interface ClusterChoice {
   readonly controlPlane?: object | undefined;
   /** File with the context. @default kubectl's own */
   readonly kubeconfig?: string | undefined;
-  /** Registry for the images that the project builds. */
-  readonly registry: string;
+  /** Registry for the images that the project builds. @default none, or a local one if the stack builds images */
+  readonly registry?: string | undefined;
   /** Where all other images are pulled from. @default their own registries */
   readonly mirror?: string | undefined;
   /** Whether nodes can pull images that are built for the stack, such as the dashboards page's. @default false */
@@ -63,15 +63,20 @@ export function appOf(source: Source | undefined, responses: UserInput): Transla
 
 /** Adds the cluster. In one that exists, the stack creates nothing outside its own namespaces, as it may be shared. */
 export function withCluster(sections: Readonly<Record<string, unknown>>, choice: ClusterChoice) {
-  const { context, kubeconfig, registry, mirror, isLocal = false, apart } = choice;
+  const { context, kubeconfig, mirror, isLocal = false, apart } = choice;
   const { images, ...others } =
     isLocal || choice.hasOneNode === true || isToolContext(context) ? withOwnDisk(sections) : sections;
+  const monitoring = choice.controlPlane === undefined ? monitoringOf(choice) : ownMonitoring;
+  const builds = "builds" in mapOf(images) || "dashboards" in monitoring;
+  // Nodes that load images from Docker never ask this registry, but it is part of the images' names.
+  const registry = choice.registry ?? (builds ? "localhost:5000" : undefined);
+  const section = { ...withoutEmptyFields({ registry, mirror }), ...withPlatform(mapOf(images), choice) };
   return {
     controlPlane: choice.controlPlane ?? withoutEmptyFields({ mode: "existing", context, kubeconfig }),
     ...(choice.controlPlane === undefined && { platform: "shared" }),
-    images: { ...withoutEmptyFields({ registry, mirror }), ...withPlatform(mapOf(images), choice) },
+    ...(Object.keys(section).length > 0 && { images: section }),
     ...(isLocal ? withSmallRequests(others) : others),
-    monitoring: choice.controlPlane === undefined ? monitoringOf(choice) : ownMonitoring,
+    monitoring,
     ...(apart !== undefined && { namespaces: { apps: apart, monitoring: `${apart}-monitoring` } }),
   };
 }

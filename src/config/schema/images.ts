@@ -78,9 +78,11 @@ const build = mapping({
 });
 
 export const imagesSchema = mapping({
-  registry: registryHost("localhost:5000").describe(
-    "Registry to which the stack pushes its images, and from which nodes pull them.",
-  ),
+  registry: registryHost("localhost:5000")
+    .default("")
+    .describe(
+      "Registry to which the stack pushes its images, and from which nodes pull them. A stack that builds none needs none.",
+    ),
   immutableTags: flag()
     .optional()
     .describe("Whether the registry refuses to move a tag. Only the Pulumi CLI needs to know. Default: false."),

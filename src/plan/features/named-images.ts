@@ -54,7 +54,13 @@ export function trustedRepositories(config: TrustInputs, catalog: ImageCatalog):
   const offered = withoutKeys(catalog, "flannel", ...(config.ingress.acme === undefined ? certManagerImages : []));
   const others = mirror === undefined ? Object.values(offered).map(({ image }) => image) : [mirror];
   const named = namedImages(config, { builds: Object.keys(builds), catalog, registry, mirror });
-  return [...new Set([registry, ...others, ...named.map(({ reference }) => repositoryOf(reference))])].sort();
+  return [
+    ...new Set([
+      ...(registry === "" ? [] : [registry]),
+      ...others,
+      ...named.map(({ reference }) => repositoryOf(reference)),
+    ]),
+  ].sort();
 }
 
 function ownRepositories(config: TrustInputs, catalog: ImageCatalog): string[] {

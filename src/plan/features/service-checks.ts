@@ -9,6 +9,7 @@ export interface Exposure {
   readonly hostname?: string | undefined;
   /** Requested load balancer address. */
   readonly address?: string | undefined;
+  readonly loadBalancerClass?: string | undefined;
   /** Additional ports. */
   readonly ports?: readonly { readonly port: number; readonly protocol: string }[] | undefined;
 }
@@ -27,6 +28,8 @@ export interface ServiceContext {
   readonly others: Readonly<Record<string, Exposure>>;
   /** All exposures share one address, as on a local cluster. */
   readonly oneAddress: boolean;
+  /** Whether the cluster's default load balancers listen on the same addresses, as on k3s. @default each gets its own */
+  readonly sharesAddresses?: boolean | undefined;
 }
 
 /** All problems in the combination of services. Types are already checked. */
@@ -44,36 +47,38 @@ export function serviceProblems(
 
 function exposureProblems(
   services: Readonly<Record<string, ServiceSettings>>,
-  { others, oneAddress }: ServiceContext,
+  { others, oneAddress, sharesAddresses = false }: ServiceContext,
 ): Problem[] {
+  const listenerOf = (key: string, { address, hostname, loadBalancerClass, port }: Exposure, protocol = "TCP") => {
+    const assigned = sharesAddresses && loadBalancerClass === undefined ? "" : key;
+    return `${oneAddress ? "" : (address ?? hostname ?? assigned)}:${port}/${protocol}`;
+  };
   const taken = new Map<string, string>(
-    Object.entries(others).map(([key, exposure]) => [listenerOf(exposure, oneAddress), key]),
+    Object.entries(others).map(([key, exposure]) => [listenerOf(key, exposure), key]),
   );
   const problems: Problem[] = [];
   for (const [name, { expose, protocol }] of Object.entries(services)) {
     if (expose === undefined) continue;
     const key = `quorum:services.${name}.expose`;
+    const named = (["address", "hostname"] as const).find((field) => expose[field] !== undefined);
     const ports = [
       { at: "port", port: expose.port, protocol: protocol === "udp" ? "UDP" : "TCP" },
       ...(expose.ports ?? []).map((port, index) => ({ ...port, at: `ports.${index}` })),
     ];
     for (const { at, port, protocol } of ports) {
-      const listener = listenerOf({ ...expose, port }, oneAddress, protocol);
+      const listener = listenerOf(key, { ...expose, port }, protocol);
       const other = claimName(taken, listener, key);
       if (other !== undefined) {
+        const isSameName = !oneAddress && other !== key && named !== undefined;
         problems.push(
           problemAt(`${key}.${at}`, {
             value: port,
-            rule: `${other} already has that port`,
-            fix: `set another${oneAddress ? "" : ", or different hostnames"}`,
+            rule: `${other} already has that port${isSameName ? ` at the same ${named}` : ""}`,
+            fix: isSameName ? `set another port or ${named}` : "set another",
           }),
         );
       }
     }
   }
   return problems;
-}
-
-function listenerOf(exposure: Exposure, oneAddress: boolean, protocol = "TCP"): string {
-  return `${oneAddress ? "" : (exposure.address ?? exposure.hostname ?? "")}:${exposure.port}/${protocol}`;
 }

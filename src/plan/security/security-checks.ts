@@ -40,7 +40,7 @@ function hostProblems({ registry, mirror, trusted = [] }: SecurityInputs["images
     ...trusted.map((entry, index): [string, string] => [`trusted.${index}`, entry]),
   ];
   return entries.flatMap(([key, value]) =>
-    value === undefined || startsWithHost(value)
+    value === undefined || value === "" || startsWithHost(value)
       ? []
       : oneProblem(`quorum:images.${key}`, {
           value: `"${value}"`,

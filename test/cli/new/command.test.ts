@@ -267,6 +267,11 @@ it("requires a registry if an image is built, unless the cluster loads images di
   expect(written()["quorum:images"]).toEqual({ registry: "localhost:5000", builds: { app: { context: "app" } } });
 });
 
+it("names no registry if nothing is built", async () => {
+  await newStack([stack, "--context", "x"]);
+  expect(written()["quorum:images"] ?? {}).not.toHaveProperty("registry");
+});
+
 it("for a Compose file, reports what is lost, resolves digests, and writes secrets readable only by their owner", async () => {
   const registry = await FakeRegistry.start();
   const directory = temporaryDirectory();
