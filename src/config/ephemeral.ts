@@ -49,18 +49,19 @@ export function asEphemeral(sections: Sections, stack: string): Sections {
       mapValues(suffixes, (suffix) => `${stack}${suffix}`),
     ),
     ...over("quorum:storage", {}, { retain: false }),
-    ...Object.fromEntries(entries.map((key) => [key, mapValues(mapOf(sections[key]), withoutBackup)])),
+    ...Object.fromEntries(entries.map((key) => [key, mapValues(mapOf(sections[key]), withoutKeptData)])),
   };
 }
 
-/** Of a service, a job, a manifest or a chart, and of its volumes. */
-function withoutBackup(entry: unknown): unknown {
+/** A service, a job, a manifest or a chart whose volumes are neither backed up nor retained. */
+function withoutKeptData(entry: unknown): unknown {
   if (!isMapping(entry)) return entry;
-  const { volumes, backup } = entry;
+  const { volumes, backup, retain } = entry;
   return {
     ...entry,
     ...(backup !== undefined && { backup: false }),
-    ...(isMapping(volumes) && { volumes: mapValues(volumes, withoutBackup) }),
+    ...(retain !== undefined && { retain: false }),
+    ...(isMapping(volumes) && { volumes: mapValues(volumes, withoutKeptData) }),
   };
 }
 

@@ -53,6 +53,8 @@ export { imageCatalog } from "./catalog.ts";
 export interface Config extends Omit<Sections, "requestedParts" | "scrapeJobs"> {
   readonly owner: string | undefined;
   readonly edition: number;
+  /** Whether the stack is deleted as a whole, such as that of a pull request. @default false */
+  readonly ephemeral?: boolean;
   /** Keys of the volumes, manifests and charts that say `backup: false`, which is also the default. */
   readonly withoutBackup: readonly string[];
   readonly images: Omit<Images, "builds"> & {
@@ -136,6 +138,7 @@ export function parseConfig(given: Raw, options: ParseOptions = {}): Config {
   return {
     ...withDefaults(known, { owner, policy, catalog, edition }),
     edition,
+    ...(raw["ephemeral"] === true && { ephemeral: true }),
     withoutBackup: withoutBackup(raw),
     warnings: [...warnings, ...rawConfigWarnings(raw), ...databaseWarnings(known), ...plainClientWarnings(known)],
     plainSecrets: plainSecrets({ raw, secretSections, encrypted: options.encrypted }),

@@ -62,7 +62,7 @@ export function createManifestObjects({ config, provider, connections }: StackCo
   const given = config.additions ?? {};
   const namespaces = connections.places.map((namespaceRole) => names[namespaceRole]);
   const sources = platform === "owned" ? withAdmittedTokens(given, namespaces, config.patches) : given;
-  const retained = storage.retain ? volumeHolders(config) : undefined;
+  const retained = volumeHolders(config, { storage, ephemeral: config.ephemeral });
   const components: Manifests[] = [];
   for (const name of operatorsFirst(sources)) {
     const { objects, namespace } = sources[name] as ManifestSource;

@@ -1,5 +1,7 @@
 import { isAppNamespaceRole, type NamespaceRole, type PodSecurityLevel } from "../calls/index.ts";
 import { injectionLabels, type MeshMode } from "../catalog/index.ts";
+import { type EtcdJobControlPlane, etcdJobsOf } from "../control-plane/etcd-jobs/index.ts";
+import { mapOf } from "../util/index.ts";
 import { namespacesWithVolumes, type WorkloadSources } from "../workloads/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 
@@ -31,6 +33,8 @@ export interface NamespaceInputs
   extends WorkloadSources, Slice<StackKeys, "images.digests" | "storage.retain" | "monitoring.prometheus.enabled"> {
   readonly security: NonNullable<WorkloadSources["security"]> & { readonly signatures?: unknown };
   readonly mesh?: MeshMode | undefined;
+  readonly controlPlane?: EtcdJobControlPlane | undefined;
+  readonly ephemeral?: boolean | undefined;
   readonly ingress?: {
     readonly controllerNamespace?: string | undefined;
     readonly expose?: { readonly hostPorts?: boolean | undefined };
@@ -69,12 +73,14 @@ export interface PlannedNamespace {
  * @param namespaceRoles those that have pods of the stack, or may get some
  */
 export function planNamespaces(inputs: NamespaceInputs, namespaceRoles: readonly NamespaceRole[]): PlannedNamespace[] {
-  const { images, monitoring, namespaces, security, storage } = inputs;
-  const withVolumes = namespacesWithVolumes(inputs);
-  const holdsData = (namespaceRole: NamespaceRole): boolean =>
-    withVolumes.has(namespaces[namespaceRole]) ||
-    namespaceRole === "registry" ||
-    (namespaceRole === "monitoring" && monitoring.prometheus.enabled);
+  const { images, monitoring, namespaces, security, storage, ephemeral } = inputs;
+  const withVolumes = namespacesWithVolumes(inputs, { storage, ephemeral });
+  const hasVolume = (part: unknown) => mapOf(part)["enabled"] === true && mapOf(part)["storageGiB"] !== undefined;
+  const hasPlatformVolumes: Partial<Record<NamespaceRole, boolean>> = {
+    registry: true,
+    monitoring: monitoring.prometheus.enabled || Object.values(monitoring).some(hasVolume),
+    agents: etcdJobsOf(inputs.controlPlane ?? { mode: "existing" }).backup?.store.claim !== undefined,
+  };
   // Even `baseline` forbids host ports.
   const hasHostPorts = (namespaceRole: NamespaceRole) =>
     namespaceRole === "ingress" && inputs.ingress?.expose?.hostPorts === true;
@@ -89,6 +95,6 @@ export function planNamespaces(inputs: NamespaceInputs, namespaceRoles: readonly
       ...(isAppNamespaceRole(place) && images.digests === "required" ? { [digestsLabel]: "required" } : {}),
       ...(security.signatures === undefined ? {} : { [signaturesLabel]: "true" }),
     },
-    retain: storage.retain && holdsData(place),
+    retain: withVolumes.has(namespaces[place]) || (storage.retain && hasPlatformVolumes[place] === true),
   }));
 }

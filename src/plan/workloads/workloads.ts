@@ -55,7 +55,8 @@ interface PodSettings extends PodChanges, SecuredPods {
   /** @default true */
   readonly page?: boolean | undefined;
   readonly resources: ContainerRequests;
-  readonly volumes?: Readonly<Record<string, { readonly storageGiB: number }>> | undefined;
+  readonly volumes?:
+    Readonly<Record<string, { readonly storageGiB: number; readonly retain?: boolean | undefined }>> | undefined;
 }
 
 /** The sections of a configuration that workloads come from. */
