@@ -79,6 +79,45 @@ describe("a stored release", () => {
   });
 });
 
+describe("a secret in plain text", () => {
+  test.each<object>([
+    services({ web: { secrets: { env: { KEY: "hidden$(x" } } } }),
+    services({ web: { secrets: { env: { KEY: "$(hidden)" }, files: { "a.sh": "echo hidden $(date)" } } } }),
+    services({ web: { env: ["MODE=a", "DB_PASSWORD=hidden=1"] } }),
+    services({ web: { versions: { next: { env: ["API_TOKEN=$(A)hidden"] } } } }),
+    services({ web: { env: { URL: "postgres://shop:hidden$(1)@db/shop", CACHE: "redis://:hidden@cache" } } }),
+    services({ web: { args: ["--db-password=hidden"] } }),
+    { "quorum:jobs": { seed: { env: [{ name: "A", value: "b" }, "PGPASSWORD=hidden\nline"] } } },
+    { "quorum:backup": { password: "hidden$(A)", environment: { AWS_SECRET_ACCESS_KEY: "$(A)hidden" } } },
+    { "quorum:charts": { db: { values: { auth: { password: "hidden$(" }, extraEnv: ["ROOT_PASSWORD=hidden"] } } } },
+  ])("is in no release: %j", (sections) => {
+    expect(JSON.stringify(withoutSecrets({ ...sections }))).not.toContain("hidden");
+  });
+
+  test("is not a reference to one", () => {
+    const web = {
+      env: ["MODE=a", "URL=postgres://shop:$(DB_PASSWORD)@db/shop"],
+      args: ["--token=$(TOKEN)", "--private-key=/etc/key"],
+    };
+    expect(withoutSecrets(services({ web }))).toEqual(services({ web }));
+  });
+
+  test.each([[["B_TOKEN=b", "A_TOKEN=today"]], [{ A_TOKEN: "today" }]])(
+    "in a list has today's value after a rollback: %j",
+    (env) => {
+      const stored = withoutSecrets(services({ web: { env: ["A_TOKEN=old", "MODE=a"] } }));
+      expect(restoreSections(services({ web: { env } }), stored, [])["quorum:services"]).toEqual({
+        web: { env: [{ name: "A_TOKEN", value: "today" }, "MODE=a"] },
+      });
+    },
+  );
+
+  test("is restored in a release that has a placeholder for the whole variable", () => {
+    const file = services({ web: { env: ["URL=postgres://shop:today@db"] } });
+    expect(restoreSections(file, services({ web: { env: [unset] } }), [])).toMatchObject(file);
+  });
+});
+
 describe("the release that rollback restores", () => {
   const failed = { result: "failed" } as const;
   const choose = (oldestFirst: Release[], number?: number, hasUnrecorded = false) =>
