@@ -9,6 +9,7 @@ import { stackNameOf } from "../options/choose-stack.ts";
 import { readWords } from "../options/options.ts";
 import { resolveUserPath } from "../options/user-path.ts";
 import { printLine } from "../output.ts";
+import { buildSettings, refuseOtherBuilds } from "../releases/build-settings.ts";
 import { flagsOf, runQuorum, stacksOf } from "./run-quorum.ts";
 
 /**
@@ -19,7 +20,12 @@ export async function deliver(argv: string[]): Promise<number> {
   const { words, options } = readWords("deliver", argv);
   const stacks = stacksOf("deliver", words);
   // A mistake in the last file must not stop a delivery halfway.
-  for (const stack of stacks) new Stack({ stack: stackNameOf(stack), allowsTags: true }).config();
+  const settings = stacks.map((stack) =>
+    buildSettings(new Stack({ stack: stackNameOf(stack), allowsTags: true }).config().images.builds),
+  );
+  const [builds = {}] = settings;
+  for (const [index, own] of settings.entries())
+    refuseOtherBuilds({ stack: stacks[index] ?? "", own, from: stacks[0] ?? "", settings: builds });
   await inTemporaryDirectory(join(tmpdir(), "quorum-deliver-"), async (directory) => {
     const given = options["images-from"];
     let from = given?.endsWith(".json") === true ? resolveUserPath(given) : given;
@@ -39,7 +45,7 @@ export async function deliver(argv: string[]): Promise<number> {
       if (code !== 0) throw new ExitError(stopped(stacks, index), code);
       if (index > 0) continue;
       const { images = {} } = mapOf(mapOf(parseJson(stdout, "the output of up"))["outputs"]);
-      const text = `${JSON.stringify({ images }, null, 2)}\n`;
+      const text = `${JSON.stringify({ images, builds }, null, 2)}\n`;
       if (options.out !== undefined) writeFileSync(options.out, text);
       if (from === undefined) writeFileSync((from = join(directory, "images.json")), text);
     }

@@ -8,27 +8,33 @@ import { shortDigest } from "../images/stack-digests.ts";
 import { resolveUserPath } from "../options/user-path.ts";
 import type { Run } from "../run.ts";
 import { stackImages } from "../supply-chain/stack-images.ts";
+import { type BuildSettings, buildSettings, refuseOtherBuilds } from "./build-settings.ts";
 import { openDeployedCluster } from "./deployed-cluster.ts";
 import { readReleases } from "./release-store.ts";
 import { digestsOf, type Sections } from "./release.ts";
 import { withDigests } from "./restore-sections.ts";
 import { runningDigests } from "./running-release.ts";
 
-type Digests = Readonly<Record<string, string>>;
+/** The images of another stack, by the names of their builds. */
+interface BuiltImages {
+  readonly digests: Readonly<Record<string, string>>;
+  /** Undefined if a file does not say how they were built. */
+  readonly settings: BuildSettings | undefined;
+}
 
 /**
  * With `--images-from`: pins each build to the digest that another stack runs, so that nothing is built.
  *
- * @throws before anything changes, if one of them is not there or not in this stack's registry
+ * @throws before anything changes, if one of them is not there, was built with other settings, or is not in this stack's registry
  */
 export async function promoteImages(run: Run): Promise<Run> {
   const { "images-from": from } = run.options;
   if (from === undefined) return run;
   // A stack's own images: those that it runs stay, and new ones are built.
   const isOwn = from === run.stack.name;
-  const found = from.endsWith(".json")
-    ? digestsInFile(from)
-    : await digestsOfStack(
+  const { digests: found, settings } = from.endsWith(".json")
+    ? imagesInFile(from)
+    : await imagesOfStack(
         isOwn ? run : { ...run, options: { ...run.options, fullStack: undefined }, stack: new Stack({ stack: from }) },
         isOwn,
       );
@@ -39,6 +45,10 @@ export async function promoteImages(run: Run): Promise<Run> {
     throw new Error(
       `--images-from is ${from}, but that has no image ${list(missing, "or")} with a digest, so nothing was changed; deploy ${missing.length > 1 ? "them" : "it"} there first, by the same name in quorum:images.builds and with a registry`,
     );
+  const own = buildSettings(builds);
+  if (settings !== undefined && !isOwn) refuseOtherBuilds({ stack: run.stack.name, own, from, settings });
+  if (settings === undefined && Object.values(own).some((build) => Object.keys(build).length > 0))
+    run.log(`warning: ${from} does not say how its images were built, so build arguments are not compared`);
   const digests = Object.fromEntries(Object.entries(found).filter(([name]) => Object.hasOwn(builds, name)));
   // Without an image to build, the page of dashboards is no default. It is quorum's own, and only copied into an image.
   const keepsPage = Object.hasOwn(builds, pageImage) && !Object.hasOwn(digests, pageImage);
@@ -67,10 +77,10 @@ function withPage(sections: Sections): Sections {
 }
 
 /** What its workloads run; for images that only one-off jobs use, what its last release has. */
-async function digestsOfStack(run: Run, isOwn: boolean): Promise<Digests> {
+async function imagesOfStack(run: Run, isOwn: boolean): Promise<BuiltImages> {
   const { stack } = run;
   const opened = await openDeployedCluster(run);
-  if (opened === undefined) return {};
+  if (opened === undefined) return { digests: {}, settings: {} };
   const { config, kubectl } = opened;
   const [latest] = await readReleases(kubectl, { stack: stack.name, owner: config.owner });
   if (!isOwn && (latest?.result === "failed" || latest?.result === "unfinished"))
@@ -84,15 +94,25 @@ async function digestsOfStack(run: Run, isOwn: boolean): Promise<Digests> {
       `--images-from is ${stack.name}, but it runs several digests of ${list(mixed)}; deploy all of ${stack.name} first`,
     );
   const live = [...running].flatMap(([name, [digest]]) => (digest === undefined ? [] : [[name, digest] as const]));
-  return { ...(latest && digestsOf(latest)), ...Object.fromEntries(live) };
+  // The stack's file may have changed since its images were built.
+  const released = mapOf(latest?.config["quorum:images"])["builds"];
+  return {
+    digests: { ...(latest && digestsOf(latest)), ...Object.fromEntries(live) },
+    settings: buildSettings({ ...config.images.builds, ...mapOf(released) }),
+  };
 }
 
 /** For a job of CI that cannot reach the other stack's cluster. */
-function digestsInFile(path: string): Digests {
+function imagesInFile(path: string): BuiltImages {
   const file = resolveUserPath(path);
   const content = mapOf(existsSync(file) ? readJsonFile<unknown>(file) : undefined);
-  const images = mapOf(content["outputs"] ?? content)["images"];
-  if (isMapping(images)) return digestsOf({ images: mapValues(images, String) });
+  const { images } = mapOf(content["outputs"] ?? content);
+  const { builds } = content;
+  if (isMapping(images))
+    return {
+      digests: digestsOf({ images: mapValues(images, String) }),
+      settings: isMapping(builds) ? mapValues(builds, mapOf) : undefined,
+    };
   throw new Error(
     `--images-from is ${path}, but that file ${existsSync(file) ? "has no images" : "does not exist"}; write it with npx quorum output --json --stack STACK > ${basename(file)}`,
   );

@@ -10,6 +10,7 @@ const commands = await import("../../../src/cli/ci/run-quorum.ts");
 const { deliver } = await import("../../../src/cli/ci/deliver.ts");
 
 const images = { web: `registry.example.com/quorum/web:1@sha256:${"a".repeat(64)}` };
+const builds = { app: {} };
 
 /** @returns each command with its stack, and the images that it was given */
 function recordCommands(failing = "none"): string[] {
@@ -29,14 +30,14 @@ function recordCommands(failing = "none"): string[] {
 }
 
 const promoted = (stack: string) =>
-  ["supply-chain", "up"].map((command) => `${command} ${stack} ${JSON.stringify({ images })}`);
+  ["supply-chain", "up"].map((command) => `${command} ${stack} ${JSON.stringify({ images, builds })}`);
 
 test("the first stack builds, and the others get its images once they are verified", async () => {
   const calls = recordCommands();
   const out = join(temporaryDirectory(), "images.json");
   await deliver(["dev mesh", "prod", "--out", out]);
   expect(calls).toEqual(["up dev", ...promoted("mesh"), ...promoted("prod")]);
-  expect(JSON.parse(readFileSync(out, "utf8"))).toEqual({ images });
+  expect(JSON.parse(readFileSync(out, "utf8"))).toEqual({ images, builds });
 });
 
 test.each(["up mesh", "supply-chain mesh"])("after a failure of %s no later stack starts", async (failing) => {
