@@ -90,7 +90,7 @@ export function composeSections(
     );
   });
   const layers = [...inherited, withStackName(own, stack, isSecret)];
-  const merged = withoutKeys(layers.reduce((all, layer) => mergePatch(all, layer, []), {}) as Sections, extendsKey);
+  const merged = withoutKeys(mergeLayers(layers), extendsKey);
   const problems: Problem[] = [];
   const fix = "write { secure: unset } there, and set the value for each stack";
   for (const [key, value] of Object.entries(merged))
@@ -110,6 +110,10 @@ const foreign = Symbol("a secret of another stack");
 const keepsNull =
   /^quorum:(patches\n[^\n]+|(services|jobs|manifests|charts)\n[^\n]+\n(versions\n[^\n]+\n)?(pod|container|values)|(loadBalancer|ingress\nacme)\nvalues)\n/;
 
+/** Merges the sections of files, each over the earlier ones. */
+export const mergeLayers = (layers: readonly unknown[]): Sections =>
+  layers.reduce((all, layer) => mergePatch(all, layer, []), {}) as Sections;
+
 /** JSON Merge Patch (RFC 7396): mappings are merged by key, null removes one, and anything else replaces. */
 function mergePatch(target: unknown, patch: unknown, path: readonly string[]): unknown {
   if (!isMapping(patch) || isSecure(patch)) return patch;
@@ -125,7 +129,7 @@ function mergePatch(target: unknown, patch: unknown, path: readonly string[]): u
 }
 
 /** Replaces `${stack}` in keys and strings; `$${stack}` is that text itself. */
-function withStackName(
+export function withStackName(
   value: unknown,
   stack: string,
   isSecret: (path: readonly string[]) => boolean = () => false,

@@ -11,6 +11,9 @@ export function withRunner<Values extends Readonly<Record<string, unknown>>>(
   return { ...values, [key]: runner };
 }
 
+/** Set for the Pulumi CLI by quorum's commands, which have checked the data. They cannot add a runner to the user's own stack file. */
+export const checkedVariable = "QUORUM_DATA_CHECKED";
+
 export function runnerOf(values: Readonly<Record<string, string>>): Runner {
   return values[key] as Runner;
 }

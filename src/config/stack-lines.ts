@@ -49,6 +49,9 @@ export function sourceOfKey(key: string): string | undefined {
   return match?.missing === 0 ? match.place : undefined;
 }
 
+/** `file:line` of a key in one file. */
+export const placeOfKey = (key: string, file: ParsedFile): string => bestMatch({ key }, [file])?.place ?? file.name;
+
 /** The place of a key in the last file that has it; for a missing key, of its nearest parent. */
 function bestMatch(
   { key, value }: Pick<Problem, "key" | "value">,

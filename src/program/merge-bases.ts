@@ -1,6 +1,8 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import { withRemovedVolumes } from "../config/data-rules.ts";
+import { checkEmptyKeys } from "../config/empty-keys.ts";
 import { encryptedPaths, mapSecrets } from "../config/encrypted.ts";
 import { composeSections, isComposed, readBases, replacedWarning } from "../config/extends.ts";
 import { flatten } from "../config/overrides.ts";
@@ -29,20 +31,24 @@ export function mergeBases(file: string, stack: string, own: StackFile | undefin
     (key in written || !(key in defaults) || (own === undefined && defaults[key] !== values[key]));
   const keys = Object.keys(values).filter(isOwn);
   const sections = Object.fromEntries(keys.map((key) => [key, parseValue(values[key] ?? "")]));
-  const merged = withLineNumbers(() => {
-    if (!isComposed(sections)) return sections;
+  const { merged, emptyKeys } = withLineNumbers(() => {
+    if (!isComposed(sections)) return { merged: sections, emptyKeys: undefined };
     const bases = readBases(file, { ...values, ...sections }, pulumi.getProject());
-    rememberStackFiles([...bases, ...(own ? [own] : [])], stack);
+    const files = [...bases, ...(own ? [own] : [])];
+    rememberStackFiles(files, stack);
+    const found = checkEmptyKeys(files, stack, values["quorum:edition"]);
     const secrets = new Set(encryptedPaths(written).map((path) => JSON.stringify(path)));
     const all = composeSections(bases, sections, stack, (path) => secrets.has(JSON.stringify(path)));
     refuse("the configuration of this stack", unsetProblems(all));
-    return all;
+    return { merged: all, emptyKeys: found };
   });
+  for (const warning of emptyKeys?.warnings ?? []) void pulumi.log.warn(warning);
   for (const [key, text] of Object.entries(defaults)) {
     const warning = replacedWarning(key, text, merged);
     if (warning !== undefined) void pulumi.log.warn(warning);
   }
-  if (merged !== sections) overwriteConfig({ ...withoutKeys(values, ...keys), ...mapValues(merged, flatten) });
+  if (merged !== sections)
+    overwriteConfig(withRemovedVolumes({ ...withoutKeys(values, ...keys), ...mapValues(merged, flatten) }, emptyKeys));
 }
 
 /** The CLI has decrypted all secrets of the stack's own file. */

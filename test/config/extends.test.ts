@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { dataRulesOf } from "../../src/config/data-rules.ts";
 import { addLineNumbers, sourceOfKey } from "../../src/config/stack-lines.ts";
 import { imagesOfStack, writeDigests } from "../../src/cli/images/stack-digests.ts";
 import { parseValues } from "../../src/engine/stack-file/load-stack.ts";
@@ -165,12 +166,65 @@ describe("a stack file that extends another", () => {
   });
 });
 
+describe("a key without a value", () => {
+  const store = (edition: number) => `config:
+  quorum:edition: ${edition}
+  quorum:extends: base.yaml
+  quorum:services:
+    store: { image: a, volumes: { data: { mountPath: /data, storageGiB: 1 }, logs: { mountPath: /logs, storageGiB: 1 } } }
+`;
+  const read = (edition: number, own: string, middle = "{}") => {
+    const files = { "store.yaml": store(edition), "middle.yaml": `config:\n  ${middle}\n` };
+    const workspace = project(`quorum:extends: [store.yaml, middle.yaml]\n  ${own}`, files);
+    const source = readStackSource(workspace, { stack: "dev" });
+    const { guardedVolumes } = dataRulesOf(readStack(workspace, { stack: "dev", source }).values);
+    return { warnings: source.emptyKeys?.warnings, guardedVolumes, values: source.values };
+  };
+
+  test.each<[string, string, string?]>([
+    ["Pulumi.dev.yaml:3: quorum:services", "quorum:services:\n    # web: { replicas: 2 }"],
+    ["Pulumi.dev.yaml:4: quorum:services.web", "services:\n    web:\n      # replicas: 2"],
+    ["Pulumi.dev.yaml:3: quorum:services.web.env.MODE", "quorum:services: { web: { env: { MODE } } }"],
+    ["Pulumi.dev.yaml:3: quorum:services.web.pod.nodeSelector", "quorum:services: { web: { pod: { nodeSelector: } } }"],
+    ["Pulumi.dev.yaml:3: quorum:edition", "quorum:edition:"],
+    ["Pulumi.dev.yaml:3: quorum:services.debug.env", "quorum:services: { web: &a { env: }, debug: { <<: *a } }"],
+    [
+      "middle.yaml:2: quorum:services.web.env",
+      "quorum:services: { web: { env: { A: b } } }",
+      "services: { web: { env: } }",
+    ],
+  ])("is an error in edition 4, and a warning before: %s", (place, own, middle) => {
+    const message = `${place} has no value, which removes whatever is inherited there; delete the line to keep that, or write null to remove it`;
+    expect(messageOf(() => read(4, own, middle))).toContain(message);
+    expect(read(3, own, middle).warnings).toContain(message);
+  });
+
+  test("is neither a written null, an empty string, a key of another program, nor in a stack without extends", () => {
+    const own = 'aws:profile:\n  quorum:services: { debug: null, store: ~, web: { env: { MODE: "" } } }';
+    expect(read(4, own).values["quorum:services"]).not.toHaveProperty("store");
+    expect(read(3, own)).toMatchObject({ warnings: [], guardedVolumes: [] });
+    expect(merged("quorum:edition: 4\n  quorum:jobs:")).toHaveProperty(["quorum:jobs"], null);
+    expect(messageOf(() => merged("quorum:edition: 4\n  quorum:extends:"))).toContain("so nothing is inherited");
+  });
+
+  test.each<[string, string[], string?]>([
+    ["{ volumes: }", ["store/data", "store/logs"]],
+    ["{ volumes: { data:, logs: null } }", ["store/data"]],
+    ["{ volumes: { data: { storageGiB:, emptyDir: {} } } }", ["store/data"]],
+    ["{ image: b }", ["store/data", "store/logs"], "services: { store: }"],
+    ["{ env:, volumes: null }", []],
+    ["{ volumes: { data: { retain: } } }", []],
+  ])("before edition 4, up keeps the volumes that it removes: %s", (service, guarded, middle) => {
+    expect(read(3, `quorum:services: { store: ${service} }`, middle).guardedVolumes).toEqual(guarded);
+  });
+});
+
 describe("an ephemeral stack", () => {
   const prod = `config:
   quorum:extends: base.yaml
   quorum:storage: { retain: true }
   quorum:backup: { repository: "s3:https://s3.example.com/prod", password: { secure: unset } }
-  quorum:services: { web: { ingress: { hostname: shop.example.com }, volumes: { data: { mountPath: /data, storageGiB: 1, backup: true } } } }
+  quorum:services: { web: { ingress: { hostname: shop.example.com }, volumes: { data: { mountPath: /data, storageGiB: 1, backup: true, retain: true } } } }
 `;
   const own = 'quorum:services: { web: { ingress: { hostname: "${stack}.example.com" } } }';
   function preview(settings: string, stack = "pr-1") {
@@ -188,6 +242,7 @@ describe("an ephemeral stack", () => {
       storage: { retain: false },
     });
     expect([config.backup, config.services["web"]?.volumes["data"]?.backup]).toEqual([undefined, false]);
+    expect(config.services["web"]?.volumes["data"]?.retain).toBe(false);
     expect(record).toMatch(/cluster\.preview\.yaml$/);
   });
 

@@ -1,6 +1,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { dataRulesOf } from "../../config/data-rules.ts";
 import type { Config } from "../../config/parse.ts";
 import { knownImages } from "../../config/read-known-images.ts";
 import { dataChanges } from "../../plan/workloads/index.ts";
@@ -32,7 +33,7 @@ const differenceExitCode = 2;
  * `npx quorum diff`: the changes in a stack's rendered objects since a Git revision, as Markdown for a pull request.
  * Needs no cluster, Docker or credentials, and shows no secrets.
  * Exit codes: 0 if the comparison succeeded, 1 if it failed; with --exit-code, 2 if there is a difference;
- * 3 if a change of volumes is refused.
+ * 3 if a change of volumes or passwords is refused.
  */
 export async function diff(argv: string[]): Promise<number> {
   const options = readOptions("diff", argv);
@@ -43,7 +44,8 @@ export async function diff(argv: string[]): Promise<number> {
     throw new Error("--head-dir has only manifests; set the stack file of that render with --config-file");
   const config = createRun(options).stack.config();
   const { stack, configFile } = options;
-  const hasSecrets = readStack(workspace, { stack, configFile, secrets: "placeholder" }).secretKeys.length > 0;
+  const { values, secretKeys } = readStack(workspace, { stack, configFile, secrets: "placeholder" });
+  const hasSecrets = secretKeys.length > 0;
   return inTemporaryDirectory(join(tmpdir(), "quorum-diff-"), async (directory) => {
     const before = await readBase(options, config, directory);
     const head =
@@ -55,6 +57,7 @@ export async function diff(argv: string[]): Promise<number> {
       after: [...head.objects.values()],
       services: Object.keys(config.services),
       known: knownImages(),
+      rules: dataRulesOf(values),
     });
     const report = {
       data,

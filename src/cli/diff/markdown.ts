@@ -117,7 +117,7 @@ function topicsOf(report: DiffReport): string[] {
   ].join("\n");
   const data = (report.data ?? []).map((problem) => `- ${plain(formatProblem(problem))}`);
   return [
-    ...(data.length === 0 ? [] : [["**Volumes: refused by `up`**", ...data].join("\n")]),
+    ...(data.length === 0 ? [] : [["**Data: refused by `up`**", ...data].join("\n")]),
     ...(controlPlane === "" ? [] : [controlPlane]),
     ...facts("Images", report.images),
     ...facts("Routes and their weights", report.routes),

@@ -5,7 +5,7 @@ import { refuseForeign } from "../inventory/foreign.ts";
 import { isOurs, type StackHome } from "../inventory/stack-home.ts";
 import { planRemovals, type Removal } from "../inventory/removals.ts";
 import { mapValues, valueAt } from "../../plan/util/index.ts";
-import { isServing } from "../../plan/workloads/index.ts";
+import { type DataRules, isServing } from "../../plan/workloads/index.ts";
 import { chooseTargets } from "./choose-targets.ts";
 import { diffObjects, type FieldChange } from "../runtime/object-diff.ts";
 import { keepLive, parsePath, showPath } from "../runtime/field-path.ts";
@@ -82,6 +82,7 @@ export async function planChanges(
   targets: readonly Target[] = [],
   same?: UnchangedCache,
   allowsEmpty = false,
+  rules?: DataRules,
 ): Promise<ChangePlan> {
   const inProgram = program.flatMap((wave) => wave.objects);
   const inventoryAt = inventoryIdentity(home.name);
@@ -115,7 +116,7 @@ export async function planChanges(
   const existing = [...found, ...(remaining.length === 0 ? [] : await kubectl.get(remaining))];
   const before = existing.filter((item) => !leaving.includes(item) && isOurs(item.metadata.labels, home));
   // Before the dry run, whose errors for the same changes name no fix.
-  const guarded = { before, desired: inProgram, allowsEmpty, targets };
+  const guarded = { before, desired: inProgram, allowsEmpty, rules, targets };
   const { replaced, adopted } = await guardData(kubectl, guarded);
   refuseForeign(
     candidates.filter(({ desired }) => !adopted.includes(desired)),

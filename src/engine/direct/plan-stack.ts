@@ -1,3 +1,4 @@
+import { dataRulesOf } from "../../config/data-rules.ts";
 import { findKubectlFields, removesKubectlFields } from "../inventory/kubectl-fields.ts";
 import type { StackHome } from "../inventory/stack-home.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
@@ -19,6 +20,7 @@ export async function planStack(
     session.targets,
     unchangedCache(session, home),
     session.allowsEmpty,
+    dataRulesOf(session.config.values),
   );
   const found = await findKubectlFields(kubectl, plan.changes);
   const areRemoved = removesKubectlFields(session.config);

@@ -4,6 +4,7 @@ import { count, formatProblem, list, type Problem } from "../../plan/util/index.
 import {
   type DataChange,
   dataChanges,
+  type DataRules,
   replacedWorkloads,
   unfinishedRestoreLines,
   usedClaims,
@@ -27,6 +28,7 @@ interface GuardedChange {
   readonly targets: readonly Target[];
   /** `--allow-empty-volumes`. */
   readonly allowsEmpty: boolean;
+  readonly rules: DataRules | undefined;
 }
 
 /** Claims that go from one workload to another. */
@@ -43,7 +45,7 @@ interface ClaimTransfer {
  * @throws ExitError with each change and its way out
  */
 export async function guardData(kubectl: Kubectl, change: GuardedChange): Promise<ClaimTransfer> {
-  const { before, desired, targets, allowsEmpty } = change;
+  const { before, desired, targets, allowsEmpty, rules } = change;
   const isTarget = (workload: KubeObject) => {
     const identity = identityOf(workload);
     const urn = desired.find(({ key }) => key === keyOf(identity))?.urn;
@@ -55,7 +57,7 @@ export async function guardData(kubectl: Kubectl, change: GuardedChange): Promis
   const services = desired.flatMap(({ urn, object }) =>
     urn.includes("quorum:workload:Workload$kubernetes:apps/") ? [object.metadata.name] : [],
   );
-  const comparison = { before, after, services, known: knownImages() };
+  const comparison = { before, after, services, known: knownImages(), rules };
   // Most runs change no volume, and then read no claim.
   const changes =
     dataChanges(comparison).length === 0
@@ -79,10 +81,11 @@ export function refuseUnfinishedRestores(workloads: readonly KubeObject[]): void
 }
 
 /** @throws ExitError if there are any */
-export function refuseChanges(problems: readonly Problem[]): void {
+export function refuseChanges(problems: readonly (Problem & Pick<DataChange, "isPassword">)[]): void {
   if (problems.length === 0) return;
   const lines = problems.map((problem) => `  ${formatProblem(problem)}`);
-  const head = `${count(lines.length, "change")} of volumes ${lines.length === 1 ? "is" : "are"} refused; no object was changed`;
+  const subjects = new Set(problems.map(({ isPassword }) => (isPassword === true ? "passwords" : "volumes")));
+  const head = `${count(lines.length, "change")} of ${list([...subjects])} ${lines.length === 1 ? "is" : "are"} refused; no object was changed`;
   throw new ExitError(`${head}:\n${lines.join("\n")}`, refusedExitCode);
 }
 

@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { checkedVariable } from "../../config/runner.ts";
 import { serviceState, stopService } from "../../local/background-service.ts";
 import { dockerHost } from "../../local/tools.ts";
 import type { Engine, Outputs, UpOptions } from "../engine.ts";
@@ -69,6 +70,7 @@ export class PulumiEngine implements Engine {
     return openPulumi({
       ...this.#settings,
       ...options,
+      env: { ...options.env, [checkedVariable]: "1" },
       stack: stack.onThisMachine().options,
       // Only used to read the stack's objects in the cluster: the CLI itself creates the other resources.
       session: async () => ({ ...(await session()), skip: () => undefined }),

@@ -1,4 +1,5 @@
 import { stackLabel } from "../../../components/platform/managed-labels.ts";
+import { dataRulesOf } from "../../config/data-rules.ts";
 import { knownImages } from "../../config/read-known-images.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { claimUsers } from "../../plan/workloads/index.ts";
@@ -40,7 +41,11 @@ export async function guardStack(
     desired.map(({ object }) => object),
     knownImages(),
   );
-  const guarded = users.filter(({ mounts, data }) => mounts.length > 0 || data !== undefined);
+  const rules = dataRulesOf(session.config.values);
+  // Any workload may have just lost its last claim.
+  const guarded = users.filter(
+    ({ mounts, data }) => mounts.length > 0 || data !== undefined || rules.guardedVolumes.length > 0,
+  );
   if (guarded.length === 0) return undefined;
   const kubectl = await openCluster(session, access);
   const { stack, owner } = claimOf(session);
@@ -56,6 +61,7 @@ export async function guardStack(
     before,
     desired,
     allowsEmpty,
+    rules,
     targets,
   });
   return { adopts: adopted.length > 0, stopReplaced: () => stopReplaced(replaced, { kubectl, timeoutSeconds, log }) };

@@ -8,6 +8,8 @@ import type { Workspace } from "../../system/files.ts";
 import type { ToolCluster } from "../../local/tool-clusters.ts";
 import { openEnvironments } from "./stack-environments.ts";
 import { type Base, composeSections, readBases, replacedWarning } from "../../config/extends.ts";
+import { withRemovedVolumes } from "../../config/data-rules.ts";
+import { checkEmptyKeys, type EmptyKeys } from "../../config/empty-keys.ts";
 import { isEphemeral } from "../../config/ephemeral.ts";
 import { rememberStackFiles } from "../../config/stack-lines.ts";
 import { sectionPrefix, withPrefixes } from "../../config/stack-keys.ts";
@@ -51,6 +53,8 @@ export interface StackSource {
   readonly values: Readonly<Record<string, unknown>>;
   /** The files that it extends. @default none */
   readonly bases?: readonly Base[];
+  /** @default all keys have a value */
+  readonly emptyKeys?: EmptyKeys;
 }
 
 /** Reads Pulumi.yaml and the stack's file. @throws naming the file, and every secret that is missing */
@@ -68,7 +72,7 @@ export function readStack(workspace: Workspace, options: StackOptions): PulumiCo
     if (secrets.found.length > before) secretKeys.push(key);
   }
   secrets.refuseMissing();
-  const all = withEncrypted(values, encryptedPaths(raw));
+  const all = withRemovedVolumes(withEncrypted(values, encryptedPaths(raw)), source.emptyKeys);
   return {
     project: project.name,
     stack: options.stack,
@@ -190,6 +194,7 @@ export function readStackSource(workspace: Workspace, options: StackOptions): St
   const sections = withPrefixes(own.config);
   const bases = readBases(file, sections, project.name);
   rememberStackFiles([...bases, own], options.stack);
+  const emptyKeys = checkEmptyKeys([...bases, own], options.stack, project.defaults["quorum:edition"]);
   const values = composeSections(bases, sections, options.stack);
   refuseTemplateSecrets(values);
   const usual = join(workspace.root, `Pulumi.${options.stack}.yaml`);
@@ -197,7 +202,7 @@ export function readStackSource(workspace: Workspace, options: StackOptions): St
     throw new Error(
       `--stack is ${options.stack}, which has its own ${basename(usual)}, but ${own.name} is ephemeral and would replace it; use another name, such as pr-12`,
     );
-  return { project, file, text: own.text, values, bases };
+  return { project, file, text: own.text, values, bases, emptyKeys };
 }
 
 /** The sections of Pulumi.yaml that have no effect, as a stack's own replace them as a whole. */

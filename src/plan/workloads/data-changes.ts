@@ -1,13 +1,25 @@
+import { isDeepStrictEqual } from "node:util";
 import { databaseOf, type KnownImages, parseImage, postgresHome } from "../images/index.ts";
 import type { ChartObject } from "../objects/index.ts";
 import { list, type Problem, problemAt, valueAt } from "../util/index.ts";
 import { podVolumeName } from "../services/index.ts";
 import { type ClaimMount, type ClaimUser, claimUsers } from "./claim-users.ts";
+import { mountedVolumes, passwordChanges } from "./password-changes.ts";
 
 /** A change after which a workload would not have its data. */
 export interface DataChange extends Problem {
   /** Whether the workload starts without data, which a user may want; otherwise its server cannot open them. */
   readonly startsEmpty: boolean;
+  /** Whether a password changes, and not a volume. @default false */
+  readonly isPassword?: boolean;
+}
+
+/** What a stack's configuration adds to the comparison of its objects. */
+export interface DataRules {
+  /** Names of the Secrets whose values are generated. */
+  readonly generatedSecrets: readonly string[];
+  /** The volumes that a remaining service must not lose, as `service/volume`. Either name can be `*`. */
+  readonly guardedVolumes: readonly string[];
 }
 
 export interface DataComparison {
@@ -19,6 +31,8 @@ export interface DataComparison {
   readonly known: KnownImages;
   /** The claims that have a volume, as `namespace/name`. @default those that `before` uses */
   readonly bound?: ReadonlySet<string> | undefined;
+  /** @default no Secret is generated, and no volume guarded */
+  readonly rules?: DataRules | undefined;
 }
 
 /** Annotation of a workload: the major version that may open its data, after or for an upgrade in place. */
@@ -50,18 +64,82 @@ export function replacedWorkloads<Item extends ChartObject>(
 }
 
 /** The changes that would leave a workload without its data, each with the way out. */
-export function dataChanges({ before, after, services, known, bound }: DataComparison): DataChange[] {
+export function dataChanges({ before, after, services, known, bound, rules }: DataComparison): DataChange[] {
   const [old, next] = [claimUsers(before, known), claimUsers(after, known)];
   const full = bound ?? new Set(old.flatMap(allIds));
-  const changes = old.flatMap((from) => {
+  const pairsOf = (from: ClaimUser): Pair[] =>
+    successorsOf(from, old, next).map((to) => ({
+      from,
+      to,
+      full,
+      isService: services.includes(to.workload.metadata.name),
+    }));
+  const ofVolumes = old.flatMap((from) => {
     if (!allIds(from).some((id) => full.has(id))) return [];
-    return successorsOf(from, old, next).flatMap((to) => {
-      const pair = { from, to, full, isService: services.includes(to.workload.metadata.name) };
+    const found = pairsOf(from).flatMap((pair) => {
       const stranded = strandedClaims(pair);
       return stranded.length > 0 ? stranded : [majorChange(pair) ?? movedDirectory(pair) ?? []].flat();
     });
+    if (found.length > 0) return found;
+    const ofServices = next.filter((to) => [to.workload.metadata.name, appOf(to)].some((is) => services.includes(is)));
+    return lostClaims(from, ofServices, full, rules?.guardedVolumes ?? []);
   });
+  const pairs = old.flatMap(pairsOf).map((pair) => ({ ...pair, keepsData: keepsData(pair) }));
+  const ofPasswords = passwordChanges(pairs, next, rules?.generatedSecrets ?? []).map(
+    ({ change, variable, details }): DataChange => ({
+      ...problemAt(keyOf(change, variable === undefined ? "" : `.secrets.generated.${variable}`), details),
+      startsEmpty: false,
+      isPassword: true,
+    }),
+  );
+  const changes = [...ofVolumes, ...ofPasswords];
   return [...new Map(changes.map((change) => [`${change.key} ${change.text}`, change])).values()];
+}
+
+/** The versions of a service have workloads with other names, but its label. */
+const appOf = ({ workload: { metadata } }: ClaimUser): string =>
+  [valueAt(metadata, ["labels", "app"])].find((app) => typeof app === "string") ?? metadata.name;
+
+/**
+ * The claims with data that a service has no longer, although it stays.
+ *
+ * @param ofServices the containers of all services after the change
+ */
+function lostClaims(
+  from: ClaimUser,
+  ofServices: readonly ClaimUser[],
+  full: ReadonlySet<string>,
+  guardedVolumes: readonly string[],
+): DataChange[] {
+  const service = appOf(from);
+  const containers = ofServices.filter((to) => appOf(to) === service);
+  if (containers.length === 0) return [];
+  const kept = containers.flatMap(allIds);
+  return from.mounts.flatMap((old) => {
+    const volume = volumeNameOf(old);
+    const ids = idsOf(from, [old]).filter((id) => full.has(id));
+    // Another claim with data at the same path is the way back from an upgrade.
+    const isReplaced = containers.some((to) =>
+      to.mounts.some((mount) => mount.mountPath === old.mountPath && idsOf(to, [mount]).some((id) => full.has(id))),
+    );
+    const isGuarded = [`${service}/${volume}`, `${service}/*`, "*/*"].some((item) => guardedVolumes.includes(item));
+    if (!isGuarded || isReplaced || ids.length === 0 || ids.some((id) => kept.includes(id))) return [];
+    const details = {
+      rule: `would start without its data at ${old.mountPath}, which are in the claim ${list(ids)}`,
+      fix: `keep the volume, or add ${flag} if the service no longer needs them`,
+    };
+    return [{ ...problemAt(`quorum:services.${service}.volumes`, details), startsEmpty: true }];
+  });
+}
+
+/** Whether a container's data stay on the same claim, directory of a node or NFS export. */
+function keepsData({ from, to, full }: Pair): boolean {
+  const ids = idsOf(to, to.data?.mount ? [to.data.mount] : to.mounts);
+  if (ids.some((id) => full.has(id) && allIds(from).includes(id))) return true;
+  const locationsOf = (user: ClaimUser) =>
+    mountedVolumes(user).flatMap((volume) => valueAt(volume, ["hostPath", "path"]) ?? valueAt(volume, ["nfs"]) ?? []);
+  const before = locationsOf(from);
+  return to.data?.mount === undefined && locationsOf(to).some((a) => before.some((b) => isDeepStrictEqual(a, b)));
 }
 
 /** The containers that do the work of this one afterwards. Objects do not say that one is a renamed other, so similarity decides. */

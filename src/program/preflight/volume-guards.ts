@@ -1,8 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { ownerLabel, stackLabel } from "../../../components/platform/managed-labels.ts";
+import { allVariables, fromSecret } from "../../../components/platform/secret-environment.ts";
+import { dataRulesOf } from "../../config/data-rules.ts";
 import type { Config } from "../../config/parse.ts";
 import { knownImages } from "../../config/read-known-images.ts";
-import { runnerOf } from "../../config/runner.ts";
+import { checkedVariable, runnerOf } from "../../config/runner.ts";
 import { namespaceRoleOf } from "../../plan/calls/index.ts";
 import type { ChartObject } from "../../plan/objects/index.ts";
 import { formatProblem, listOf, mapOf, type Problem, problemAt, valueAt } from "../../plan/util/index.ts";
@@ -21,8 +23,13 @@ type Service = Config["services"][string];
  * @throws with each change and its way out
  */
 export async function guardVolumesOfPlainPulumi({ config, access, stack }: StackContext): Promise<void> {
-  const hasClaims = Object.values(config.services).some(({ volumes }) => Object.keys(volumes).length > 0);
-  if (runnerOf(pulumi.runtime.allConfig()) !== undefined || config.offline || !hasClaims) return;
+  const values = pulumi.runtime.allConfig();
+  const rules = dataRulesOf(values);
+  const hasData = Object.values(config.services).some(
+    ({ volumes, mounts }) => Object.keys({ ...volumes, ...mounts }).length > 0 || rules.guardedVolumes.length > 0,
+  );
+  const isChecked = runnerOf(values) !== undefined || process.env[checkedVariable] !== undefined;
+  if (isChecked || config.offline || !hasData) return;
   const cluster = await knownCluster(access);
   if (cluster === undefined) return;
   // Variables and arguments are outputs if their section has a secret.
@@ -50,7 +57,9 @@ export async function guardVolumesOfPlainPulumi({ config, access, stack }: Stack
     const main = listOf(service.pod?.["containers"]).filter((item) => mapOf(item)["name"] === name);
     const patches = Object.entries(config.patches).filter(([target]) => target.includes(name) || target.includes("*"));
     const fields = JSON.stringify([main, service.container, patches]);
-    const mayDiffer = /PGDATA|volumeMounts|"(args|command|image)"/.test(fields);
+    const mayDiffer =
+      /PGDATA|volumeMounts|"(args|command|image)"/.test(fields) ||
+      JSON.stringify(service.pod ?? {}).includes("persistentVolumeClaim");
     return (mayDiffer ? before.find((item) => isSame(item, workload)) : undefined) ?? workload;
   });
   const bound = live.filter((item) => valueAt(item, ["spec", "volumeName"]) !== undefined);
@@ -60,6 +69,7 @@ export async function guardVolumesOfPlainPulumi({ config, access, stack }: Stack
       after,
       services: Object.keys(config.services),
       known: knownImages(),
+      rules,
       bound: new Set(bound.map(({ metadata }) => `${metadata.namespace ?? ""}/${metadata.name}`)),
     }),
     ...replacedWorkloads(before, after).map(({ kind, metadata }) =>
@@ -72,7 +82,7 @@ export async function guardVolumesOfPlainPulumi({ config, access, stack }: Stack
   if (problems.length === 0) return;
   const lines = problems.map((problem) => `  ${formatProblem(problem)}`);
   throw new pulumi.RunError(
-    `changes of volumes are refused; --allow-empty-volumes is an option of npx quorum up:\n${lines.join("\n")}`,
+    `changes of data are refused; --allow-empty-volumes is an option of npx quorum up:\n${lines.join("\n")}`,
   );
 }
 
@@ -90,7 +100,13 @@ function workloadOf(name: string, namespace: string, service: Service): ChartObj
     }),
     ...Object.entries(mounts).map(([volume, item]) => ({ ...item, name: podVolumeName(volume) })),
   ];
-  const variables = Object.entries(env).map(([variable, value]) => ({ name: variable, value }));
+  const variables = allVariables(env, [
+    ...Object.entries(service.envValueFrom).map(([variable, valueFrom]) => ({ name: variable, valueFrom })),
+    ...Object.entries(service.secrets.generated).map(([variable, reference]) => {
+      const [secret = "", key = ""] = reference.split("/");
+      return fromSecret(variable, secret, key);
+    }),
+  ]);
   return {
     apiVersion: "apps/v1",
     kind,
@@ -100,7 +116,7 @@ function workloadOf(name: string, namespace: string, service: Service): ChartObj
       volumeClaimTemplates: all.filter(({ source }) => source === undefined).map((item) => ({ metadata: item })),
       template: {
         spec: {
-          containers: [{ name, image, command, args, env: variables, volumeMounts: all }],
+          containers: [{ name, image, command, args, env: variables, envFrom: service.envFrom, volumeMounts: all }],
           volumes: all.map((item) => ({ name: item.name, ...item.source })),
         },
       },

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { dataRulesOf } from "../../../src/config/data-rules.ts";
 import { type ChangePlan, planChanges } from "../../../src/engine/direct/changes.ts";
 import { entriesOf, inventoryObject } from "../../../src/engine/inventory/inventory.ts";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
@@ -31,6 +32,8 @@ const stackOf = (services: object, more: object = {}) =>
 interface Run {
   readonly allowsEmpty?: boolean;
   readonly sections?: object;
+  /** Sections that the stack has before and after. */
+  readonly common?: Readonly<Record<string, unknown>>;
   readonly others?: readonly KubeObject[];
   readonly target?: string;
   readonly change?: (live: KubeObject) => KubeObject;
@@ -44,14 +47,14 @@ const boundClaim = (id: string) =>
 
 /** The plan of an `up` with the services `after`, in a cluster that runs `before`. */
 async function plan(before: object, after: object, run: Run = {}): Promise<ChangePlan> {
-  const { allowsEmpty, sections, others = [], target, change = (live) => live } = run;
-  const { objects } = await stackOf(before);
+  const { allowsEmpty, sections, common = {}, others = [], target, change = (live) => live } = run;
+  const { objects } = await stackOf(before, common);
   const live = objects.map(({ object: one }) =>
     one.kind === "PersistentVolumeClaim" ? { ...one, spec: { ...(one["spec"] as object), volumeName: "v" } } : one,
   );
   const inventory = inventoryObject(home, { entries: entriesOf(planWaves(objects)), outputs: {} });
   const cluster = new FakeCluster([...usedClaims(live).map(boundClaim), ...live.map(change), ...others, inventory]);
-  const waves = planWaves((await stackOf(after, sections)).objects);
+  const waves = planWaves((await stackOf(after, { ...common, ...sections })).objects);
   return planChanges(
     cluster.kubectl,
     home,
@@ -59,6 +62,9 @@ async function plan(before: object, after: object, run: Run = {}): Promise<Chang
     target === undefined ? [] : [readTarget(target)],
     undefined,
     allowsEmpty,
+    dataRulesOf(
+      Object.fromEntries(Object.entries(common).map(([key, value]) => [`quorum:${key}`, JSON.stringify(value)])),
+    ),
   );
 }
 
@@ -248,6 +254,124 @@ describe("a new size", () => {
 
   it("is accepted if its class can expand it", async () =>
     void (await plan({ db }, sized(4), { others: [storageClass(true)] })));
+});
+
+describe("a service that stays", () => {
+  const common = { edition: 4, mesh: { mode: "existing" } };
+  const { image } = files;
+  const set = { kind: "StatefulSet" };
+  const two = { image, volumes: { ...files.volumes, cache: at("/cache") } };
+
+  it.each<[string, object, object, string]>([
+    ["its only volume", files, { image }, "web-uploads"],
+    ["one of two", two, files, "web-cache"],
+    [
+      "its claim for an emptyDir",
+      files,
+      { image, volumes: { uploads: { mountPath: "/srv", emptyDir: {} } } },
+      "web-uploads",
+    ],
+    ["the template of a StatefulSet", { ...files, ...set }, { image, ...set }, "uploads-web-0"],
+    ["its volume with a new kind", { ...files, ...set }, { image }, "uploads-web-0"],
+    ["its volume with a new namespace", files, { image, podSecurity: "baseline" }, "web-uploads"],
+    [
+      "its volume for versions",
+      files,
+      { image, port: 8080, versions: { v1: { weight: 50 }, v2: { weight: 50 } } },
+      "web-uploads",
+    ],
+  ])("cannot lose %s from edition 4 on", async (_, before, after, claim) => {
+    await expect(plan({ web: before }, { web: after }, { common })).rejects.toMatchObject({
+      code: 3,
+      message: expect.stringMatching(
+        `services.web.volumes would start without its data .* claim apps/${claim}; .*--allow-empty-volumes`,
+      ) as string,
+    });
+    await plan({ web: before }, { web: after }, { common, allowsEmpty: true });
+    await plan({ web: before }, { web: after }, { common: { ...common, edition: 3 } });
+  });
+
+  it("can move its volume, lose one that was never bound, and be removed itself", async () => {
+    await plan({ web: files }, { web: { image, volumes: { uploads: at("/files") } } }, { common });
+    await plan({ web: files, db }, { db }, { common });
+    const change = (live: KubeObject) => (live.kind === "PersistentVolumeClaim" ? { ...live, spec: {} } : live);
+    await plan({ web: files }, { web: { image } }, { common, change });
+  });
+});
+
+describe("a generated password", () => {
+  const common = { security: { generatedSecrets: { db: { keys: ["password", "root"] }, other: {} } } };
+  const reading = (service: object, generated: object) => ({ ...service, secrets: { generated } });
+  const postgres = (reference: string, more = {}) => reading({ ...db, ...more }, { POSTGRES_PASSWORD: reference });
+  const web = (reference: string, env = {}) => reading({ image: files.image, env }, { DB_PASSWORD: reference });
+  const [stored, other] = ["db/password", "other/password"];
+  const fromFile = (secretName: string) => ({
+    ...db,
+    env: { POSTGRES_PASSWORD_FILE: "/run/db/password" },
+    volumes: { data, password: { mountPath: "/run/db", secret: { secretName } } },
+  });
+  const onNfs = { volumes: { data: { mountPath: data.mountPath, nfs: { server: "192.0.2.1", path: "/db" } } } };
+  const queue = { image: "rabbitmq:4", volumes: { data: at("/var/lib/rabbitmq") } };
+
+  it.each<[string, object, object]>([
+    ["Secret", { db: postgres(stored), web: web(stored) }, { db: postgres(other), web: web(other) }],
+    ["key", { db: postgres(stored) }, { db: postgres("db/root") }],
+    ["Secret and service", { db: postgres(stored) }, { main: postgres(other, named("db-data")) }],
+    [
+      "Secret and variable",
+      { db: reading(mysql, { MYSQL_ROOT_PASSWORD: stored }) },
+      { db: reading(mysql, { MARIADB_ROOT_PASSWORD: other }) },
+    ],
+    [
+      "Secret instead of a plain value",
+      { db: { ...db, env: { POSTGRES_PASSWORD: "hidden" } } },
+      { db: postgres(other) },
+    ],
+    ["Secret as a file", { db: fromFile("db") }, { db: fromFile("other") }],
+    ["Secret for data on NFS", { db: postgres(stored, onNfs) }, { db: postgres(other, onNfs) }],
+    [
+      "Secret of another server",
+      { mq: reading(queue, { RABBITMQ_DEFAULT_PASS: stored }) },
+      { mq: reading(queue, { RABBITMQ_DEFAULT_PASS: other }) },
+    ],
+    [
+      "Secret for the client alone",
+      { db: postgres(stored), web: web(stored) },
+      { db: postgres(stored), web: web(other) },
+    ],
+  ])("that a database has stored cannot come from a new %s", async (_, before, after) => {
+    const error = await plan(before, after, { common, allowsEmpty: true }).catch((reason: unknown) => reason);
+    expect(error).toMatchObject({ code: 3 });
+    expect(String(error)).toMatch(/1 change of passwords is refused.*logins would fail; keep .*accepted-password/s);
+    expect(String(error)).not.toContain("hidden");
+  });
+
+  const accepted = { annotations: { "quorum.dev/accepted-password": other } };
+  const withFiles = (reference: string) => reading(files, { POSTGRES_PASSWORD: reference });
+
+  it.each<[string, object, object]>([
+    [
+      "once the user has moved it",
+      { db: postgres(stored), web: web(stored) },
+      { db: postgres(other, accepted), web: web(other) },
+    ],
+    ["with an empty volume", { db: postgres(stored) }, { db: postgres(other, { volumes: { next: data } }) }],
+    ["without a volume", { db: postgres(stored, { volumes: {} }) }, { db: postgres(other, { volumes: {} }) }],
+    ["if no database has it", { web: reading(files, { KEY: stored }) }, { web: reading(files, { KEY: other }) }],
+    [
+      "for another account",
+      { db: postgres(stored), web: web(stored) },
+      { db: postgres(stored), web: web(other, { DB_USER: "shop" }) },
+    ],
+    [
+      "for another database",
+      { db: postgres(stored), web: withFiles(stored) },
+      { db: postgres(stored), next: postgres(other), web: withFiles(other) },
+    ],
+    ["in addition", { db: postgres(stored) }, { db: reading(db, { POSTGRES_PASSWORD: stored, APP_PASSWORD: other }) }],
+  ])("can come from a new Secret %s", async (_, before, after) => {
+    await plan(before, after, { common, allowsEmpty: true });
+  });
 });
 
 describe("claimName", () => {

@@ -20,13 +20,14 @@ vi.doMock("../../../src/program/plain-pulumi.ts", () => ({
 
 let runs = 0;
 /** The program as Pulumi's own `up` runs it; what it creates is in the cluster afterwards. */
-async function pulumiUp(services: object): Promise<void> {
+async function pulumiUp(services: object, more: object = {}): Promise<void> {
   const config = {
     platform: "shared",
     controlPlane: { mode: "existing", context: "none" },
     images: { registry: "registry.example.com", digests: "allowed" },
     monitoring: { prometheus: { enabled: false } },
     services,
+    ...more,
   };
   const { resources } = await record(() => import(/* @vite-ignore */ `../../../index.ts?hand=${++runs}`), {
     stack: "dev",
@@ -62,3 +63,24 @@ it.each([db, { ...db, env: {}, container: { env: [{ name: "PGDATA", value: db.en
     await pulumiUp({ db: { ...before, image: "postgres:14.9" } });
   },
 );
+
+it("Pulumi's own up refuses to take a service's last claim in edition 4, unless quorum's command has checked that", async () => {
+  const web = { image: "registry.example.com/web:1" };
+  cluster.objects = [];
+  await pulumiUp({ web: { ...web, volumes: { data } } });
+  await expect(pulumiUp({ web }, { edition: 4 })).rejects.toThrow("would start without its data");
+  vi.stubEnv("QUORUM_DATA_CHECKED", "1");
+  await pulumiUp({ web }, { edition: 4 }).finally(vi.unstubAllEnvs);
+});
+
+it("Pulumi's own up refuses a renamed Secret of a database", async () => {
+  const upWith = (name: string) =>
+    pulumiUp(
+      { db: { ...db, secrets: { generated: { POSTGRES_PASSWORD: `${name}/password` } } } },
+      { security: { generatedSecrets: { [name]: {} } } },
+    );
+  cluster.objects = [];
+  await upWith("db");
+  await upWith("db");
+  await expect(upWith("postgres")).rejects.toThrow("the database has stored that of db/password");
+});

@@ -1,0 +1,25 @@
+import { mapOf } from "../plan/util/index.ts";
+import type { DataRules } from "../plan/workloads/index.ts";
+import type { EmptyKeys } from "./empty-keys.ts";
+import { parseValue } from "./parse.ts";
+import { defaultsOf } from "./schema/editions.ts";
+
+type Values = Readonly<Record<string, string>>;
+
+const removedKey = "quorum-run:removedVolumes";
+
+/** Adds the volumes that keys without a value remove to a stack's values, for `dataRulesOf` to read. */
+export function withRemovedVolumes(values: Values, emptyKeys: EmptyKeys | undefined): Values {
+  const { removedVolumes = [] } = emptyKeys ?? {};
+  return removedVolumes.length === 0 ? values : { ...values, [removedKey]: removedVolumes.join(" ") };
+}
+
+/** What the checks of a stack's data need to know beyond its objects. */
+export function dataRulesOf(values: Values): DataRules {
+  const { refusesLostClaims } = defaultsOf(Number(values["quorum:edition"] ?? 1));
+  const { generatedSecrets } = mapOf(parseValue(values["quorum:security"] ?? "{}"));
+  return {
+    generatedSecrets: Object.keys(mapOf(generatedSecrets)),
+    guardedVolumes: refusesLostClaims ? ["*/*"] : (values[removedKey]?.split(" ") ?? []),
+  };
+}
