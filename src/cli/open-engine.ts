@@ -1,21 +1,93 @@
+import { existsSync } from "node:fs";
 import { basename } from "node:path";
-import { chooseEngine } from "../engine/choose-engine.ts";
+import { chooseEngine, type CliChoice, type EngineChoice, missingState } from "../engine/choose-engine.ts";
 import { serviceNamespaces } from "../engine/diagnosis/cause.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { PushedImage } from "../engine/images/image.ts";
+import {
+  type EngineRecord,
+  markPulumiStack,
+  readEngineRecord,
+  unmarkPulumiStack,
+} from "../engine/inventory/engine-record.ts";
+import { kubeconfigFile } from "../engine/kubernetes/cluster-access.ts";
+import { type Kubectl, KubectlError, NoResponseError } from "../engine/kubernetes/kubectl.ts";
 import type { PulumiEngine } from "../engine/pulumi-cli/pulumi-engine.ts";
 import { programFile } from "../engine/runtime/entry-point.ts";
 import type { Session } from "../engine/runtime/session.ts";
 import { enforce, evaluatePolicies } from "../engine/stack-file/enforce-policy.ts";
 import { type Stack, workspace } from "../engine/stack-file/load-stack.ts";
 import { newOwner } from "../engine/stack-file/owner.ts";
+import { openStackCluster } from "./open-cluster.ts";
 import { deployTimeoutSeconds } from "./options/deploy-timeout.ts";
 import type { Log } from "./output.ts";
 import type { Run } from "./run.ts";
 import { verboseOnly } from "../system/progress.ts";
 
+/** The engine of a stack, and whether it was chosen without the record in its cluster. */
+export type StackEngine = EngineChoice & { readonly isUnchecked: boolean };
+
+/** The engine that `--engine` selects, or else the stack's own. @throws if this machine cannot use that */
+export async function engineOf(run: Run): Promise<StackEngine> {
+  if (run.engine !== undefined) return run.engine;
+  const choice = await chooseFor(run);
+  if (choice.engine === "direct" || choice.isNew || !lacksKubeconfig(run)) return choice;
+  // In a new clone, Pulumi's state has the kubeconfig of the stack's hosts. Their cluster shows whether that state still counts.
+  await (await openPulumiEngine(run, choice)).outputs(false);
+  return lacksKubeconfig(run) ? choice : chooseFor(run);
+}
+
+async function chooseFor(run: Run): Promise<StackEngine> {
+  const { options, stack } = run;
+  let isUnchecked = false;
+  const readRecord = async (): Promise<EngineRecord> => {
+    const record = await withCluster(run, (kubectl) => readEngineRecord(kubectl, claimFor(run))).catch(ignoreOutage);
+    isUnchecked = record === undefined && options.engine === undefined;
+    return record ?? { engine: undefined, isNew: lacksKubeconfig(run) };
+  };
+  const project = stack.options.source.project.name;
+  const names = { project, stack: stack.name, fullName: options.fullStack };
+  const choice = await chooseEngine({ ...names, requested: options.engine, workspace, readRecord });
+  return { ...choice, isUnchecked };
+}
+
+/** The run itself may repair the cluster, or else reports why it cannot be read. */
+function ignoreOutage(error: unknown): undefined {
+  if (!(error instanceof KubectlError || error instanceof NoResponseError)) throw error;
+}
+
+function claimFor({ stack, options }: Run): Parameters<typeof readEngineRecord>[1] {
+  return { stack: stack.name, owner: stack.config().owner ?? newOwner(workspace), existing: options.existing };
+}
+
+/** Whether the stack's own hosts are not a cluster yet, or this checkout has not read their kubeconfig. */
+export function lacksKubeconfig({ stack }: Run): boolean {
+  return stack.config().controlPlane.mode === "kubeadm" && !existsSync(kubeconfigFile(workspace, stack.name));
+}
+
+/** @returns undefined without a kubeconfig */
+async function withCluster<Result>(run: Run, use: (kubectl: Kubectl) => Promise<Result>): Promise<Result | undefined> {
+  return lacksKubeconfig(run) ? undefined : use((await openStackCluster(run.stack)).kubectl);
+}
+
+/** Records in the cluster that the Pulumi CLI has the stack. Without the record, the managers of its workloads' fields still show that. */
+export async function recordPulumiStack(run: Run, { address }: CliChoice): Promise<void> {
+  await withCluster(run, (kubectl) => markPulumiStack(kubectl, claimFor(run), address)).catch((error: unknown) => {
+    ignoreOutage(error);
+    run.log(`warning: the stack's backend is not recorded in the cluster: ${(error as Error).message}`);
+  });
+}
+
+/** Before the direct engine writes an inventory without being requested, as for `dev`: a stack of the Pulumi CLI stays one. */
+export async function keepEngine(run: Run): Promise<void> {
+  const claim = claimFor(run);
+  await withCluster(run, async (kubectl) => {
+    if ((await readEngineRecord(kubectl, claim)).engine === "cli") await markPulumiStack(kubectl, claim, undefined);
+  }).catch(ignoreOutage);
+}
+
 /**
- * Opens the engine that the options select.
+ * Opens the stack's engine. Its `up` and `down` keep the record of the engine in the cluster up to date.
  *
  * @param confirm prompts before data are lost
  * @param secrets as for `openSession`
@@ -25,21 +97,55 @@ export async function openEngine(
   confirm?: Session["confirm"],
   secrets?: "required" | "available",
 ): Promise<Engine> {
-  if (chooseEngine(run.options.engine).engine === "cli") return openPulumiEngine(run, confirm);
-  const { DirectEngine } = await import("../engine/direct/index.ts");
-  return new DirectEngine({ ...(await openSession(run, secrets)), confirm });
+  const { options } = run;
+  const choice = await engineOf(run);
+  const chosen = { ...run, engine: choice };
+  const engine =
+    choice.engine === "cli"
+      ? await openPulumiEngine(chosen, choice, confirm)
+      : new (await import("../engine/direct/index.ts")).DirectEngine({
+          ...(await openSession(chosen, secrets)),
+          confirm,
+        });
+  const unmark = () => withCluster(run, (kubectl) => unmarkPulumiStack(kubectl, claimFor(run), options.timeoutSeconds));
+  return {
+    preview: (...args) => engine.preview(...args),
+    outputs: (showsSecrets) => engine.outputs(showsSecrets),
+    up: async (hooks) => {
+      const result = await engine.up(hooks);
+      if (choice.engine === "cli") await recordPulumiStack(run, choice);
+      else if (options.engine === "direct" && options.targets === undefined) await unmark();
+      return result;
+    },
+    down: async () => {
+      await engine.down();
+      if (choice.engine === "cli" || options.engine === "direct") await unmark().catch(ignoreOutage);
+    },
+  };
+}
+
+/** @throws if the cluster shows that the other engine has the stack */
+async function refuseOtherEngine(run: Run, kubectl: Kubectl): Promise<void> {
+  const record = await readEngineRecord(kubectl, claimFor(run));
+  if (record.engine === undefined || record.engine === run.engine?.engine) return;
+  if (record.engine === "cli") throw missingState(run.stack.name, record.backend);
+  throw new Error(
+    `the direct engine deploys stack ${run.stack.name}, as its cluster has now shown; run the command again, or add --engine cli to switch`,
+  );
 }
 
 /** Opens the Pulumi CLI's state of a stack, to change it without running the program. */
-export async function openPulumiState(run: Run): ReturnType<PulumiEngine["openState"]> {
-  return (await openPulumiEngine(run)).openState();
+export async function openPulumiState(run: Run, choice: CliChoice): ReturnType<PulumiEngine["openState"]> {
+  return (await openPulumiEngine(run, choice)).openState();
 }
 
-async function openPulumiEngine(run: Run, confirm?: Session["confirm"]): Promise<PulumiEngine> {
+async function openPulumiEngine(run: Run, choice: CliChoice, confirm?: Session["confirm"]): Promise<PulumiEngine> {
   const { options, stack, log } = run;
   const { PulumiEngine } = await import("../engine/pulumi-cli/pulumi-engine.ts");
   return new PulumiEngine({
-    program: chooseEngine(options.engine).pulumi ?? "pulumi",
+    program: choice.pulumi,
+    backend: choice.backend,
+    isNew: choice.isNew,
     workspace,
     stack,
     fullName: options.fullStack,
@@ -76,6 +182,7 @@ export async function openSession(run: Run, secrets: "required" | "available" = 
     services: serviceNamespaces(config),
     existing: options.existing,
     targets: options.targets ?? [],
+    checkEngine: run.engine?.isUnchecked === true ? (kubectl) => refuseOtherEngine(run, kubectl) : undefined,
     allowsEmpty: options["allow-empty-volumes"],
     loadsInto: stack.options.loadsInto,
     ownHosts: config.controlPlane.mode === "kubeadm" && config.controlPlane.local,

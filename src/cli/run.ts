@@ -5,12 +5,13 @@ import type { HostCheck } from "./control-plane/host-check.ts";
 import type { Options } from "./options/options.ts";
 import { type Log, printLine, printToStderr } from "./output.ts";
 import { parseValue } from "../config/parse.ts";
-import { chooseEngine } from "../engine/choose-engine.ts";
-import { findBackend } from "../engine/pulumi-cli/backend.ts";
+import { backendAddress } from "../engine/pulumi-cli/backend.ts";
+import { findPulumi } from "../engine/pulumi-cli/find-pulumi.ts";
 import { lastContext } from "../local/tool-clusters.ts";
 import { attempt, isMapping } from "../plan/util/index.ts";
 import { thisMachine, unsupportedReasons } from "../system/machine-facts.ts";
 import { refuseAmbiguous, refuseOtherSelection } from "./options/choose-stack.ts";
+import type { StackEngine } from "./open-engine.ts";
 import type { Release } from "./releases/release.ts";
 
 /** One run of a command: what its steps get. */
@@ -18,6 +19,8 @@ export interface Run {
   readonly options: Options;
   readonly stack: Stack;
   readonly log: Log;
+  /** Set by `printEngine`. */
+  readonly engine?: StackEngine;
   /** Set by `checkHosts`, unless the stack uses an existing cluster. */
   readonly hosts?: HostCheck;
   /** Set by `rollback`: the release that it restores, with the configuration that results. */
@@ -44,11 +47,14 @@ export function createRun(options: Options, log: Log = printLine, announce: Log 
     );
   if (stackOrigin === "default" && configFile === undefined) refuseAmbiguous(options.stack, workspace.root);
   const stack = new Stack({ stack: options.stack, configFile, context, registry });
-  const { pulumi } = stackOrigin === "default" && options.hasEngine === true ? chooseEngine(options.engine) : {};
-  if (pulumi !== undefined && findBackend(workspace) === "user")
+  const maySelect = stackOrigin === "default" && options.hasEngine === true && options.engine !== "direct";
+  const pulumi = maySelect ? findPulumi() : undefined;
+  if (pulumi !== undefined && backendAddress(workspace) !== undefined)
     refuseOtherSelection(stack.name, workspace.root, pulumi);
   announce(`stack ${stack.name}${stackOrigin === "PULUMI_STACK" ? " (from PULUMI_STACK)" : ""}${clusterOf(stack)}`);
-  for (const warning of replacedSections(stack.options.source)) printToStderr(`warning: ${warning}`);
+  const { source } = stack.options;
+  for (const warning of [...replacedSections(source), ...(source.emptyKeys?.warnings ?? [])])
+    printToStderr(`warning: ${warning}`);
   return { options, stack, log };
 }
 

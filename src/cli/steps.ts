@@ -1,4 +1,4 @@
-import { chooseEngine, describeEngine } from "../engine/choose-engine.ts";
+import { describeEngine } from "../engine/choose-engine.ts";
 import type { UpOptions } from "../engine/engine.ts";
 import { deliveryFix } from "../engine/inventory/delivered.ts";
 import { workspace } from "../engine/stack-file/load-stack.ts";
@@ -14,7 +14,7 @@ import { waitForCertificates } from "./certificates.ts";
 import { compareHosts } from "./control-plane/host-check.ts";
 import { refuseDelivered } from "./gitops/refuse-delivered.ts";
 import { openStackCluster } from "./open-cluster.ts";
-import { openEngine } from "./open-engine.ts";
+import { engineOf, openEngine } from "./open-engine.ts";
 import { dataLossPrompt } from "./options/data-loss-prompt.ts";
 import { outputLines } from "./output.ts";
 import { recordRelease } from "./releases/record-release.ts";
@@ -55,9 +55,11 @@ export function ensureOwner(run: Run): Run {
   return { ...run, stack: run.stack.reload() };
 }
 
-/** @throws if the Pulumi CLI is requested but not installed */
-export function printEngine({ options, log }: Run): void {
-  log(describeEngine(chooseEngine(options.engine)));
+/** Finds the stack's engine for the steps that follow. @throws if this machine cannot use it */
+export async function printEngine(run: Run): Promise<Run> {
+  const engine = await engineOf(run);
+  for (const line of describeEngine(engine)) run.log(line);
+  return { ...run, engine };
 }
 
 /** If the stack has a key, verifies that images built elsewhere are signed. */
@@ -70,7 +72,7 @@ export async function verifySignatures({ stack, log }: Run): Promise<void> {
 /** Compares the hosts with their plan. @throws with each host that denies the login, or each difference that blocks `up` */
 export async function checkHosts(run: Run): Promise<Run> {
   // The Pulumi CLI has secrets that are not known here, and reports failed SSH logins itself.
-  const isDirect = usesDirectEngine(run);
+  const isDirect = await usesDirectEngine(run);
   const { controlPlane } = run.stack.config({ secrets: isDirect ? "required" : "available" });
   if (controlPlane.mode !== "kubeadm") return run;
   return { ...run, hosts: await compareHosts({ workspace, controlPlane, log: run.log }, isDirect) };
@@ -82,7 +84,7 @@ export function printHostDifferences({ hosts, log }: Run): void {
 
 /** After a handover to a GitOps tool, the direct engine still updates images and hosts. The Pulumi CLI cannot skip the objects. */
 export async function checkHandover(run: Run): Promise<void> {
-  if (!usesDirectEngine(run)) await refuseDelivered(run.stack, (tool) => deliveryFix(run.stack.name, tool));
+  if (!(await usesDirectEngine(run))) await refuseDelivered(run.stack, (tool) => deliveryFix(run.stack.name, tool));
 }
 
 /** The engine mirrors and builds images, enforces the policy, runs the host steps, applies the objects and waits for them. */
@@ -158,4 +160,4 @@ export function hasLocalHosts({ stack }: Run): boolean {
   return controlPlane.mode === "kubeadm" && controlPlane.local;
 }
 
-const usesDirectEngine = ({ options }: Run): boolean => chooseEngine(options.engine).engine === "direct";
+const usesDirectEngine = async (run: Run): Promise<boolean> => (await engineOf(run)).engine === "direct";

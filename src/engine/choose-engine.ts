@@ -1,73 +1,109 @@
-import { existsSync, readdirSync } from "node:fs";
-import { homedir } from "node:os";
-import { delimiter, join } from "node:path";
+import type { Workspace } from "../system/files.ts";
+import type { EngineRecord } from "./inventory/engine-record.ts";
+import { backendAddress, backendHasStack, findLocalState } from "./pulumi-cli/backend.ts";
+import { findPulumi } from "./pulumi-cli/find-pulumi.ts";
+import type { Backend } from "./pulumi-cli/pulumi-project.ts";
 
 export type EngineName = "direct" | "cli";
 
-export interface EngineChoice {
-  readonly engine: EngineName;
-  /** The Pulumi CLI's path; only with engine `cli`. */
-  readonly pulumi?: string;
+export type EngineChoice = { readonly engine: "direct"; readonly reason: string } | CliChoice;
+
+export interface CliChoice {
+  readonly engine: "cli";
   readonly reason: string;
+  /** The Pulumi CLI's path. */
+  readonly pulumi: string;
+  readonly backend: Backend;
+  /** The address of the state, for the record in the cluster. */
+  readonly address: string;
+  /** Whether the backend does not have the stack yet. */
+  readonly isNew: boolean;
 }
 
-export interface SearchContext {
-  readonly env: Readonly<Record<string, string | undefined>>;
-  readonly platform: NodeJS.Platform;
+/** A stack whose engine is to be found. */
+export interface EngineQuestion {
+  /** `--engine`. */
+  readonly requested: EngineName | undefined;
+  readonly workspace: Workspace;
+  readonly project: string;
+  readonly stack: string;
+  /** The stack's name in the user's backend, such as `acme/shop/dev`. @default its name */
+  readonly fullName?: string | undefined;
+  readonly readRecord: () => Promise<EngineRecord>;
 }
+
+/** The recorded address of a state in a checkout's own files. */
+const localAddress = ".quorum/state";
 
 /**
- * The engine to use: the requested one, else the Pulumi CLI if it is installed, else the direct engine.
+ * The engine of a stack: the one that has its state, unless `--engine` requests the other. A new stack gets the Pulumi CLI only with a login,
+ * as a state in a checkout would be lost to all other machines.
  *
- * @throws if the CLI is requested but not installed
+ * @throws if the Pulumi CLI has the stack or is requested, but this machine lacks it or its state
  */
-export function chooseEngine(requested: EngineName | undefined, context: SearchContext = process): EngineChoice {
+export async function chooseEngine(question: EngineQuestion): Promise<EngineChoice> {
+  const { requested, workspace, project, stack, fullName = stack } = question;
   if (requested === "direct") return { engine: "direct", reason: "set by --engine" };
-  const found = findPulumi(context);
-  if (found !== undefined) {
-    const how = requested === "cli" ? "set by --engine" : "found";
-    return { engine: "cli", pulumi: found, reason: `${how}: ${found}` };
-  }
-  const locations = `neither on the PATH nor in ${versionsDirectory(context)}`;
-  if (requested === "cli") {
-    throw new Error(
-      `--engine is cli, but the Pulumi CLI is ${locations}; install it (pulumi.com/docs/install) or use --engine direct`,
-    );
-  }
-  return { engine: "direct", reason: `the Pulumi CLI is ${locations}` };
+  const record = await question.readRecord();
+  if (record.engine === "direct" && requested === undefined)
+    return { engine: "direct", reason: "the cluster has the stack's inventory" };
+  const [pulumi, login] = [findPulumi(), backendAddress(workspace)];
+  const local = findLocalState(workspace, project, stack);
+  const recorded = record.engine === "cli" ? record.backend : undefined;
+  const isRecorded = (address: string) => (recorded ?? address) === address;
+  const cli = (backend: Backend, reason: string, isNew = false): CliChoice => {
+    if (pulumi === undefined)
+      throw new Error(
+        `${requested === "cli" ? "--engine is cli" : `stack ${stack} has its state in ${localAddress}`}, but the Pulumi CLI is not installed; install it (pulumi.com/docs/install) or use --engine direct`,
+      );
+    const address = backend === "user" ? (login ?? "") : localAddress;
+    return { engine: "cli", pulumi, backend, address, isNew, reason: requested === "cli" ? "set by --engine" : reason };
+  };
+  const isLoggedIn = pulumi !== undefined && login !== undefined;
+  if (isLoggedIn && (requested === "cli" || isRecorded(login)) && (await backendHasStack(pulumi, workspace, fullName)))
+    return cli("user", `${login} has the stack`);
+  // After a switch to the direct engine, the way back leads to the user's backend if there is one.
+  if (local === "used" && isRecorded(localAddress) && !(isLoggedIn && record.engine === "direct"))
+    return cli("own", `${localAddress} has the stack`);
+  // Pulumi's own commands may have deleted the stack from its backend, which leaves the record.
+  const isRecreated = requested === "cli" && isLoggedIn && recorded === login;
+  if (record.engine === "cli" && !isRecreated) throw missingState(stack, recorded, login);
+  if (requested === "cli")
+    return login !== undefined ? cli("user", "", true) : cli(local ? "own" : "scratch", "", true);
+  if (isLoggedIn && record.engine === undefined && record.isNew) return cli("user", `new in ${login}`, true);
+  return { engine: "direct", reason: "no Pulumi backend has the stack" };
 }
 
-export function describeEngine(choice: EngineChoice): string {
-  return `engine: ${choice.engine === "cli" ? "Pulumi CLI" : "direct"} (${choice.reason})`;
+/** The error for a stack of the Pulumi CLI whose state this machine cannot open. */
+export function missingState(stack: string, recorded: string | undefined, login?: string): Error {
+  const [where, fix] =
+    recorded === localAddress
+      ? [
+          `${localAddress} of another checkout`,
+          "run the command there, or add --engine cli if you have moved the state to your backend",
+        ]
+      : recorded === undefined
+        ? [
+            "a backend or checkout that this machine does not have",
+            "install the CLI, and run pulumi login with that backend",
+          ]
+        : recorded === login
+          ? [
+              recorded,
+              "install the CLI, and check that pulumi stack ls lists the stack; add --engine cli if you have deleted it",
+            ]
+          : [recorded, `install the CLI, and run pulumi login ${recorded}`];
+  return new Error(
+    `the Pulumi CLI deploys stack ${stack}, with its state in ${where}; ${fix}. To give up that state, run once: npx quorum up --stack ${stack} --engine direct`,
+  );
 }
 
-function findPulumi(context: SearchContext): string | undefined {
-  const names = context.platform === "win32" ? ["pulumi.exe", "pulumi.cmd"] : ["pulumi"];
-  const versions = versionsDirectory(context);
-  const installed = existsSync(versions) ? readdirSync(versions).sort(newestFirst) : [];
-  const directories = [
-    ...(context.env["PATH"] ?? "").split(delimiter).filter((directory) => directory !== ""),
-    ...installed.map((version) => join(versions, version, "bin")),
+/** The lines that say which engine a command uses, and why. */
+export function describeEngine(choice: EngineChoice): string[] {
+  const line = `engine: ${choice.engine === "cli" ? "Pulumi CLI" : "direct"} (${choice.reason})`;
+  if (choice.engine === "direct" || choice.backend !== "own") return [line];
+  return [
+    line,
+    `warning: only this checkout has the stack's state, in ${localAddress}; move it into the cluster with up --engine direct, or to a backend (docs/reference/engines.md#move-a-local-state)`,
   ];
-  for (const directory of directories) {
-    for (const name of names) {
-      // npm puts a package's own programs on the PATH; its `pulumi` would only download the real one.
-      const path = join(directory, name);
-      if (!directory.includes("node_modules") && existsSync(path)) return path;
-    }
-  }
-  return undefined;
-}
-
-function versionsDirectory({ env }: SearchContext): string {
-  return join(pulumiHome(env), "versions");
-}
-
-export function pulumiHome(env: SearchContext["env"]): string {
-  const { PULUMI_HOME: custom = "", HOME: home = homedir() } = env;
-  return custom === "" ? join(home, ".pulumi") : custom;
-}
-
-function newestFirst(a: string, b: string): number {
-  return b.localeCompare(a, "en", { numeric: true });
 }

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { OwnStack } from "../e2e/support/own-stack.ts";
 import { kubectl, pods, quorum } from "../e2e/support/quorum.ts";
 import { fakeProgram } from "../support/fake-program.ts";
+import { loginTo } from "../support/pulumi-login.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
 import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
 import { expectRestricted, inPod, losePods } from "../e2e/support/official-images/in-pod.ts";
@@ -56,12 +57,12 @@ it("refuses each edit that would lose the data, and the pod keeps running", { ti
 
 it("refuses them before the Pulumi CLI changes anything", { timeout: 5 * minutes }, async () => {
   const calls = join(temporaryDirectory(), "calls");
+  loginTo("file://~");
   fakeProgram(
     "pulumi",
     `echo "$1" >>${calls}
 case "$1 $2" in
   version*) echo v3.270.0 ;;
-  whoami*) echo 'error: this command requires logging in' >&2; exit 3 ;;
   'stack export') echo '{"deployment":{}}' ;;
 esac`,
   );

@@ -1,22 +1,24 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { chooseEngine } from "../../src/engine/choose-engine.ts";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { findPulumi } from "../../src/engine/pulumi-cli/find-pulumi.ts";
 import { runProcess } from "../../src/system/process.ts";
 import { secretVariable } from "../../src/engine/stack-file/read-stack.ts";
 import { dockerHost } from "../../src/local/tools.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
 import { kubectl, succeed } from "../e2e/support/quorum.ts";
+import { fileLogin } from "./support/real-engine/real-cli.ts";
 import { stateDir } from "../../src/system/paths.ts";
 
 /**
  * The program with the Pulumi CLI itself and its own providers, if a machine has them. Everything else is tested with
  * the direct engine, and `test/engine/pulumi-cli/pulumi-cli.test.ts` with a fake CLI.
  */
-const { pulumi, reason } = chooseEngine(undefined);
-if (pulumi === undefined) console.log(`the story of the Pulumi CLI is skipped: ${reason}`);
+const pulumi = findPulumi();
+if (pulumi === undefined) console.log("the story of the Pulumi CLI is skipped: it is not installed");
+else for (const [name, value] of Object.entries(fileLogin())) vi.stubEnv(name, value);
+afterAll(() => void vi.unstubAllEnvs());
 
 const stack = new OwnStack("pulumi-cli");
 const password = "not to be read in any state";
@@ -53,8 +55,6 @@ async function byHandOn(name: string, ...args: string[]) {
   return runProcess(pulumi ?? "pulumi", [...args, "--stack", name, "--non-interactive"], {
     cwd: join(stateDir, "pulumi"),
     env: {
-      PULUMI_BACKEND_URL: pathToFileURL(join(stateDir, "state")).href,
-      PULUMI_CONFIG_PASSPHRASE_FILE: join(stateDir, "passphrase"),
       ...(host !== undefined && { DOCKER_HOST: host }),
     },
   });

@@ -15,7 +15,7 @@ import { PodLogs } from "../app/pod-logs.ts";
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
 import { watchDirectories } from "../images/watch-directories.ts";
 import { openStackCluster } from "../open-cluster.ts";
-import { openSession } from "../open-engine.ts";
+import { keepEngine, openSession } from "../open-engine.ts";
 import { dataLossPrompt } from "../options/data-loss-prompt.ts";
 import { chooseCluster } from "../options/choose-cluster.ts";
 import { readOptions } from "../options/options.ts";
@@ -39,6 +39,7 @@ export async function dev(argv: string[]): Promise<number> {
     refuseHandedOver,
     steps.fillLocalRegistry,
     steps.ensureOwner,
+    keepEngine,
     steps.verifySignatures,
     steps.checkHosts,
     steps.printHostDifferences,

@@ -1,11 +1,11 @@
-import { chooseEngine } from "../../engine/choose-engine.ts";
 import type { Outputs } from "../../engine/engine.ts";
 import { didYouMean, isMapping, list, mapOf } from "../../plan/util/index.ts";
-import { openEngine } from "../open-engine.ts";
+import { engineOf, openEngine } from "../open-engine.ts";
 import { chooseCluster } from "../options/choose-cluster.ts";
 import { readWords } from "../options/options.ts";
 import { outputLines, printJson, printLine, printToStderr } from "../output.ts";
-import { createRun } from "../run.ts";
+import { buildSettings } from "../releases/build-settings.ts";
+import { createRun, type Run } from "../run.ts";
 import { resolveUrls } from "../steps.ts";
 
 /** `npx quorum output [NAME]`: the outputs of a stack's last `up`. */
@@ -15,21 +15,26 @@ export async function output(argv: string[]): Promise<number> {
   if (extra !== undefined) throw new Error(`"${extra}" is not expected; output takes one name, such as urls.web`);
   const run = await chooseCluster(createRun(options, printToStderr));
   const showsSecrets = options["show-secrets"] === true;
-  const engine = await openEngine(run, undefined, showsSecrets ? "required" : "available");
+  const choice = await engineOf(run);
+  const engine = await openEngine({ ...run, engine: choice }, undefined, showsSecrets ? "required" : "available");
   const stored = await engine.outputs(showsSecrets);
-  const isDirect = chooseEngine(options.engine).engine === "direct";
+  const isDirect = choice.engine === "direct";
   if (Object.keys(stored).length === 0)
-    throw new Error(
-      `stack ${options.stack} has no outputs; deploy it with npx quorum up --stack ${options.stack}, or add --engine ${isDirect ? "cli" : "direct"} if that engine deployed it`,
-    );
+    throw new Error(`stack ${options.stack} has no outputs; deploy it with npx quorum up --stack ${options.stack}`);
   // The direct engine stores the outputs before a load balancer has its address.
   const { outputs = stored } = isDirect ? await resolveUrls({ ...run, outputs: stored }) : {};
   const value = name === undefined ? outputs : selectOutput(outputs, name);
-  if (options.json) printJson(value);
+  if (options.json) printJson(name === undefined ? withBuilds(outputs, run) : value);
   else if (options.markdown) printLine(urlsMarkdown(options.stack, outputs));
   else if (isMapping(value)) for (const line of outputLines(value)) printLine(line);
   else printLine(typeof value === "string" ? value : JSON.stringify(value));
   return 0;
+}
+
+/** Adds what `--images-from` compares, if the stack builds images. */
+function withBuilds(outputs: Outputs, { stack }: Run): Outputs {
+  const builds = buildSettings(stack.config().images.builds);
+  return Object.keys(builds).length > 0 ? { builds, ...outputs } : outputs;
 }
 
 /** A comment for a pull request. */

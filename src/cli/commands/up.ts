@@ -8,7 +8,6 @@ import { guardEphemeral } from "../releases/ephemeral-guard.ts";
 import { promoteImages } from "../releases/promote.ts";
 import { createRun, type Run, runSteps } from "../run.ts";
 import * as steps from "../steps.ts";
-import { chooseEngine } from "../../engine/choose-engine.ts";
 import { reserveStdout } from "../../system/terminal.ts";
 import { printJson, printLine } from "../output.ts";
 import { isConcise } from "../../system/progress.ts";
@@ -18,7 +17,7 @@ export async function up(argv: string[]): Promise<number> {
   const options = readOptions("up", argv);
   using _stdout = options.json ? reserveStdout() : undefined;
   using _progress = showProgress(options);
-  const { outputs, summary } = await runSteps(createRun(options, printLine, printLine), [
+  const { engine, outputs, summary } = await runSteps(createRun(options, printLine, printLine), [
     pinTags,
     chooseCluster,
     guardEphemeral,
@@ -38,7 +37,7 @@ export async function up(argv: string[]): Promise<number> {
     steps.verifyCertificates,
     steps.printOutputs,
   ]);
-  if (options.json) printJson({ stack: options.stack, engine: chooseEngine(options.engine).engine, summary, outputs });
+  if (options.json) printJson({ stack: options.stack, engine: engine?.engine, summary, outputs });
   return 0;
 }
 

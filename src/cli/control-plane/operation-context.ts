@@ -1,9 +1,8 @@
 import type { ControlPlanePlan, StepContext } from "../../plan/control-plane/layout/index.ts";
 import { formatOperation } from "../../plan/control-plane/operations/index.ts";
 import type { Operation } from "../../plan/control-plane/members/index.ts";
-import { chooseEngine } from "../../engine/choose-engine.ts";
 import { type OperationSettings, runOperation } from "./run-operation.ts";
-import { openPulumiState } from "../open-engine.ts";
+import { engineOf, openPulumiState } from "../open-engine.ts";
 import type { Run } from "../run.ts";
 import { printLine } from "../output.ts";
 
@@ -33,10 +32,11 @@ export async function forgetSteps(
   { undoes: steps = [], rewinds = false }: Pick<Operation, "undoes" | "rewinds">,
   run: Run,
 ): Promise<void> {
-  const choice = chooseEngine(run.options.engine);
-  if (steps.length === 0 || choice.engine !== "cli") return;
+  if (steps.length === 0) return;
+  const choice = await engineOf(run);
+  if (choice.engine !== "cli" || choice.isNew) return;
   try {
-    await (await openPulumiState(run)).forget(steps, rewinds);
+    await (await openPulumiState(run, choice)).forget(steps, rewinds);
   } catch (cause) {
     throw new Error(
       `the steps to repeat cannot be recorded in the Pulumi CLI's state, so nothing was done; fix that, or deploy the stack with the direct engine afterwards (--engine direct): ${(cause as Error).message}`,

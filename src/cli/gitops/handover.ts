@@ -1,8 +1,7 @@
 import { canPrompt, confirm } from "../options/prompt.ts";
-import { chooseEngine } from "../../engine/choose-engine.ts";
 import type { Options } from "../options/options.ts";
 import { readVerb } from "../options/verbs.ts";
-import { openPulumiState } from "../open-engine.ts";
+import { engineOf, openPulumiState, recordPulumiStack } from "../open-engine.ts";
 import { printLine } from "../output.ts";
 import { removeReleases } from "../releases/remove-releases.ts";
 import { createRun } from "../run.ts";
@@ -17,14 +16,17 @@ export async function handover(argv: string[]): Promise<number> {
     if (options.yes !== true && canPrompt()) await confirm();
   };
   const tool = deliveryTools.find((item) => item === verb);
-  const choice = chooseEngine(options.engine);
   const run = createRun(options);
+  const choice = await engineOf(run);
   if (tool === undefined) {
+    // The inventory that the CLI then imports must not be taken for one of the direct engine.
+    if (choice.engine === "cli" && !choice.isNew && !show) await recordPulumiStack(run, choice);
     await handBack(run, { show, confirm: confirmInTerminal }, choice.engine === "cli");
     return 0;
   }
-  const release = async () => (await openPulumiState(run)).release();
-  await handOverTo(run, tool, { show, confirm: confirmInTerminal, ...(choice.engine === "cli" && { release }) });
+  const inState = choice.engine === "cli" &&
+    !choice.isNew && { release: async () => (await openPulumiState(run, choice)).release() };
+  await handOverTo(run, tool, { show, confirm: confirmInTerminal, ...inState });
   if (show) return 0;
   // From now on, Git is the history.
   await removeReleases(run);

@@ -33,7 +33,7 @@ export const optionTable = {
   engine: {
     type: "string",
     value: "direct|cli",
-    help: "quorum's direct engine or the Pulumi CLI (default: the CLI if it is installed)",
+    help: "quorum's direct engine or the Pulumi CLI (default: the stack's; for a new one, the CLI if you are logged in)",
   },
   timeout: {
     type: "string",
@@ -212,7 +212,7 @@ export const optionTable = {
   },
   "allow-empty-volumes": {
     type: "boolean",
-    help: "allow a change after which a service starts with an empty volume instead of its data",
+    help: "allow a change after which a service starts with an empty volume or none instead of its data",
   },
   target: {
     type: "string",

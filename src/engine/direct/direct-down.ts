@@ -23,6 +23,7 @@ export async function down(session: Session): Promise<void> {
     return;
   }
   const kubectl = await openCluster(session, evaluation.cluster);
+  await session.checkEngine?.(kubectl);
   const home = await findHome(kubectl, claimOf(session), evaluation.objects);
   const { removals, hasInventory } = await findRemovals(kubectl, home, evaluation);
   if (removals.length === 0 && !hasInventory) {

@@ -42,6 +42,7 @@ export async function up(session: Session): Promise<UpResult> {
     return { outputs, evaluation };
   }
   const kubectl = await openCluster(session, evaluation.cluster);
+  await session.checkEngine?.(kubectl);
   noteRead(session, evaluation);
   const home = await findHome(session.recent ?? kubectl, claimOf(session), evaluation.objects);
   await using lease = await Lease.acquire(kubectl, home.name);

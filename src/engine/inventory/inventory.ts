@@ -31,6 +31,8 @@ export const systemNamespace = "quorum-system";
 export const inventoryLabel = "quorum.dev/inventory";
 /** Marks the stored releases of all stacks. */
 export const releaseLabel = "quorum.dev/release-of";
+/** Marks the records of the stacks that the Pulumi CLI deploys. */
+export const engineLabel = "quorum.dev/engine-of";
 const managedBy = { "app.kubernetes.io/managed-by": "quorum" };
 
 export const systemNamespaceObject: KubeObject = {

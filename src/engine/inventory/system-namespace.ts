@@ -1,13 +1,14 @@
 import type { Kubectl } from "../kubernetes/kubectl.ts";
 import { getMany } from "../kubernetes/read-objects.ts";
-import { inventoryLabel, releaseLabel, systemNamespace } from "./inventory.ts";
+import { engineLabel, inventoryLabel, releaseLabel, systemNamespace } from "./inventory.ts";
 
 /** Deletes the namespace of inventories, releases and Leases with the cluster's last stack. */
 export async function removeSystemNamespace(kubectl: Kubectl, timeoutSeconds: number): Promise<void> {
   const items = await getMany(kubectl, "configmaps,leases", systemNamespace);
   const inUse = items.some(
     ({ kind, metadata }) =>
-      kind === "Lease" || [inventoryLabel, releaseLabel].some((label) => metadata.labels?.[label] !== undefined),
+      kind === "Lease" ||
+      [inventoryLabel, releaseLabel, engineLabel].some((label) => metadata.labels?.[label] !== undefined),
   );
   if (!inUse) await kubectl.remove([{ apiVersion: "v1", kind: "Namespace", name: systemNamespace }], timeoutSeconds);
 }

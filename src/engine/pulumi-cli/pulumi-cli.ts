@@ -378,6 +378,7 @@ async function importFromCluster(onStack: OnStack, settings: PulumiSettings): Pr
   const kubectl = await openCluster(session, cluster);
   const home = await homeIfReachable(kubectl, session, objects);
   if (home === undefined) return undefined;
+  await session.checkEngine?.(kubectl);
   const inventoryAt = inventoryIdentity(home.name);
   const desired = objects.map(({ object }) => identityOf(object));
   const live = new LiveObjects(await kubectl.get([inventoryAt, ...desired]).catch(() => []));

@@ -18,7 +18,7 @@ import {
   type StackSecret,
 } from "../stack-file/read-stack.ts";
 
-/** Where a stack's state is stored: in the user's own backend, in quorum's files, or in files that are deleted after a preview. */
+/** Where a stack's state is stored: in the user's own backend, in quorum's files as earlier releases chose, or in files that are deleted after a preview. */
 export type Backend = "user" | "own" | "scratch";
 
 /** Where and how the Pulumi CLI is run for a stack. */

@@ -7,7 +7,6 @@ import type { Guarded } from "./pulumi-guards.ts";
 import type { Session } from "../runtime/session.ts";
 import type { Workspace } from "../../system/files.ts";
 import { lastLines, type ProcessOptions, type ProcessResult, runProcess } from "../../system/process.ts";
-import { findBackend } from "./backend.ts";
 import { type Backend, preparePulumiProject, type PulumiProject } from "./pulumi-project.ts";
 import type { PulumiConfig, StackOptions } from "../stack-file/read-stack.ts";
 
@@ -16,6 +15,10 @@ export interface PulumiSettings extends Pick<Session, "onRollout"> {
   readonly existingCluster?: KubectlTarget | undefined;
   /** Path of the CLI. */
   readonly program: string;
+  /** Where the stack's state is. */
+  readonly backend: Backend;
+  /** Whether the backend does not have the stack yet. @default false */
+  readonly isNew?: boolean;
   readonly workspace: Workspace;
   readonly stack: StackOptions;
   /** The stack's name in the user's backend, such as `acme/shop/dev`. @default its name */
@@ -55,7 +58,7 @@ interface CliStack {
 
 /** Finds the stack in its backend, creates it if necessary, and configures it. */
 export async function openCliStack(settings: PulumiSettings): Promise<CliStack> {
-  const backend = await backendFor(settings);
+  const backend = backendFor(settings);
   const { project, name, run, onStack } = openProject(settings, backend);
   if (backend !== "user" || settings.readOnly !== true) await createStack(run, name, backend);
   for (const { path, value } of project.secrets)
@@ -92,14 +95,13 @@ function openProject(
 }
 
 /** The backend with the stack's state. A preview does not create a missing stack in its backend. */
-async function backendFor(settings: PulumiSettings): Promise<Backend> {
-  const { program, workspace, stack, fullName: name = stack.stack, readOnly: looksOnly, log } = settings;
-  const backend = findBackend(workspace);
-  if (backend === "own" || looksOnly !== true) return backend;
-  const args = ["stack", "--show-name", "--stack", name, "--non-interactive"];
-  const found = await runProcess(program, args, { cwd: workspace.root });
-  if (found.code === 0) return backend;
-  if (!/no stack named/i.test(found.stderr)) expectSuccess("stack", found);
+function backendFor(settings: PulumiSettings): Backend {
+  const { backend, isNew = false, stack, fullName: name = stack.stack, readOnly = false, log } = settings;
+  if (backend === "scratch" && !readOnly)
+    throw new Error(
+      `--engine is cli, but the Pulumi CLI has no login, and so no backend for the state of stack ${name}; run pulumi login (with --local for files in your home directory), or omit --engine`,
+    );
+  if (backend !== "user" || !isNew || !readOnly) return backend;
   log(`your Pulumi backend has no stack ${name} yet, so all of it is new; up creates it there`);
   return "scratch";
 }
@@ -107,7 +109,7 @@ async function backendFor(settings: PulumiSettings): Promise<Backend> {
 async function createStack(run: OnStack, name: string, backend: Backend): Promise<void> {
   const result = await run(["stack", "init", name, "--no-select"]);
   if (result.code === 0 || /already exists/i.test(result.stderr + result.stdout)) return;
-  const fix = backend === "user" ? "; pulumi whoami must work, or log out to use a local state" : "";
+  const fix = backend === "user" ? "; pulumi whoami must work, or log out to use the direct engine" : "";
   throw new Error(`the Pulumi CLI cannot create stack ${name}: ${lastLines(result.stderr, 3).join(" ")}${fix}`);
 }
 

@@ -64,6 +64,8 @@ export interface Session {
   readonly targets?: readonly Target[];
   /** Prompts before an `up` that permanently deletes data; throws if the user declines. @default no prompt */
   readonly confirm?: ((losses: readonly DataLoss[]) => Promise<void>) | undefined;
+  /** Throws if the other engine has the stack. It is set if the cluster could not be read when the engine was chosen. @default no check */
+  readonly checkEngine?: ((kubectl: Kubectl) => Promise<void>) | undefined;
   /** `--allow-empty-volumes`. @default false */
   readonly allowsEmpty?: boolean | undefined;
   /** Cluster reads cached by `lookAhead`. @default an `up` reads everything */

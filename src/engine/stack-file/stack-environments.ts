@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { basename } from "node:path";
 import { mapStrings, parseJson, parseYaml } from "../../plan/util/index.ts";
-import { chooseEngine } from "../choose-engine.ts";
-import { findBackend } from "../pulumi-cli/backend.ts";
+import { backendAddress } from "../pulumi-cli/backend.ts";
+import { findPulumi } from "../pulumi-cli/find-pulumi.ts";
 import type { Workspace } from "../../system/files.ts";
 import { lastLines } from "../../system/process.ts";
 import type { StackOptions, StackSource } from "./read-stack.ts";
@@ -37,12 +37,12 @@ export function openEnvironments(
   if (!/^environment:/m.test(text)) return undefined;
   const { environment } = parseYaml(text, basename(file)) as { environment?: unknown };
   if (environment === undefined || environment === null) return undefined;
-  const { pulumi } = chooseEngine(undefined);
+  const pulumi = findPulumi();
   if (pulumi === undefined)
     throw new Error(
       `${basename(file)}: environment (Pulumi ESC) needs the Pulumi CLI; install it (pulumi.com/docs/install), or put the values under config`,
     );
-  if (findBackend(workspace) === "own")
+  if (backendAddress(workspace) === undefined)
     throw new Error(
       `${basename(file)}: environment (Pulumi ESC) needs a login; run pulumi login, or put the values under config`,
     );

@@ -58,7 +58,7 @@ esac`,
     process.execPath,
     [...logger, join(packageRoot, "src/cli/main.ts"), ...command],
     {
-      env: { XDG_CACHE_HOME: directory },
+      env: { XDG_CACHE_HOME: directory, PULUMI_BACKEND_URL: "s3://state" },
     },
   );
   expect(code, `${stdout}${stderr}`).toBe(0);

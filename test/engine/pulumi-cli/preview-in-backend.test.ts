@@ -4,7 +4,6 @@ import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { openPulumi } from "../../../src/engine/pulumi-cli/pulumi-cli.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { loginTo } from "../../support/pulumi-login.ts";
 import { temporaryWorkspace } from "../../support/temporary-files.ts";
 
 /** A user is logged in; `stacks` are the stacks in that backend. */
@@ -13,18 +12,13 @@ async function openOn(stacks: string, looksOnly: boolean, { fullName = "dev", to
     "Pulumi.yaml": "name: quorum\nruntime: nodejs\n",
     "Pulumi.dev.yaml": `config: { quorum:images: { registry: r }, quorum:token: ${token} }\n`,
   });
-  loginTo("https://api.pulumi.com");
   const calls = join(workspace.stateDir, "calls");
-  const program = fakeProgram(
-    "pulumi",
-    `echo "$PULUMI_BACKEND_URL|$*" >>${calls}
-case "$1 $2" in
-  "stack --show-name") [ "$4" = "${stacks}" ] || { echo "error: no stack named '$4' found" >&2; exit 6; };;
-esac`,
-  );
+  const program = fakeProgram("pulumi", `echo "$PULUMI_BACKEND_URL|$*" >>${calls}`);
   const lines: string[] = [];
   const cli = await openPulumi({
     ...{ program, workspace, stack: { stack: "dev" }, fullName, readOnly: looksOnly },
+    backend: "user",
+    isNew: stacks !== fullName,
     session: () => Promise.reject(new Error("nothing is asked of the direct engine")),
     log: (line) => lines.push(line),
   });
@@ -38,7 +32,6 @@ test("a preview creates no stack in the user's backend: it uses a temporary loca
   expect(existsSync(directory)).toBe(true);
   await cli.preview(false);
   expect(calls()).toEqual([
-    "|stack --show-name --stack dev --non-interactive",
     `${here}|stack init dev --no-select --non-interactive`,
     // A preview does not show it, so it is not required yet.
     `${here}|config set --secret --path quorum:token --stack dev --non-interactive`,
@@ -51,7 +44,7 @@ test("a preview creates no stack in the user's backend: it uses a temporary loca
 test("a stack that exists in the backend is previewed there, by its full name", async () => {
   const { cli, calls } = await openOn("acme/shop/dev", true, { fullName: "acme/shop/dev" });
   await cli.preview(true);
-  expect(calls().slice(1)).toEqual(["|preview --json --stack acme/shop/dev --non-interactive"]);
+  expect(calls()).toEqual(["|preview --json --stack acme/shop/dev --non-interactive"]);
 });
 
 test("up creates the stack in the backend", async () => {

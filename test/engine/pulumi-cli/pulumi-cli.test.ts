@@ -11,7 +11,7 @@ import type { PushedImage } from "../../../src/engine/images/image.ts";
 import { type DataLoss, lossLines } from "../../../src/engine/inventory/data-loss.ts";
 import { createImportFile, withProgramInputs } from "../../../src/engine/pulumi-cli/import-file.ts";
 import { openPulumi } from "../../../src/engine/pulumi-cli/pulumi-cli.ts";
-import { fileBackendUrl, findBackend } from "../../../src/engine/pulumi-cli/backend.ts";
+import { backendAddress, fileBackendUrl } from "../../../src/engine/pulumi-cli/backend.ts";
 import { preparePulumiProject } from "../../../src/engine/pulumi-cli/pulumi-project.ts";
 import { readPulumiState, withSshKey, withUndoneSteps } from "../../../src/engine/pulumi-cli/pulumi-state.ts";
 import { type Registration, unknown } from "../../../src/engine/runtime/registration.ts";
@@ -166,23 +166,25 @@ describe("where the state is stored", () => {
   const ask = (more: Record<string, string>, env: Record<string, string> = {}) => {
     const workspace = temporaryWorkspace({ ...files, ...more });
     const paths = Object.entries(env).map(([name, value]) => [name, value.replace("~", workspace.root)] as const);
-    return findBackend(workspace, { HOME: workspace.root, ...Object.fromEntries(paths) });
+    return backendAddress(workspace, { HOME: workspace.root, ...Object.fromEntries(paths) });
   };
-  const login = '{"current": "https://api.pulumi.com"}';
+  const cloud = "https://api.pulumi.com";
+  const login = JSON.stringify({ current: cloud });
 
-  test.each<[string, "user" | "own", Parameters<typeof ask>]>([
-    ["the environment names a backend", "user", [{}, { PULUMI_BACKEND_URL: "s3://b" }]],
-    ["there is an access token", "user", [{}, { PULUMI_ACCESS_TOKEN: "t" }]],
-    ["the project names a backend", "user", [{ "Pulumi.yaml": 'name: quorum\nbackend: {url: "s3://b"}\n' }]],
-    ["a user is logged in", "user", [{ ".pulumi/credentials.json": login }]],
-    ["that login is in PULUMI_HOME", "user", [{ "p/credentials.json": login }, { PULUMI_HOME: "~/p" }]],
-    ["it is in its own directory", "user", [{ "c/credentials.json": login }, { PULUMI_CREDENTIALS_PATH: "~/c" }]],
-    ["no one is logged in", "own", [{}, { AI_AGENT: "1" }]],
-    ["the user has logged out", "own", [{ ".pulumi/credentials.json": '{"accounts": {}}' }]],
-    ["CI passes empty variables", "own", [{}, { PULUMI_ACCESS_TOKEN: "", PULUMI_BACKEND_URL: "" }]],
+  test.each<[string, string | undefined, Parameters<typeof ask>]>([
+    ["the environment names a backend", "s3://b", [{}, { PULUMI_BACKEND_URL: "s3://b/?region=a" }]],
+    ["its URL has a password", "postgres://db/state", [{}, { PULUMI_BACKEND_URL: "postgres://u:hidden@db/state" }]],
+    ["there is an access token", cloud, [{}, { PULUMI_ACCESS_TOKEN: "t" }]],
+    ["the project names a backend", "s3://b", [{ "Pulumi.yaml": 'name: quorum\nbackend: {url: "s3://b"}\n' }]],
+    ["a user is logged in", cloud, [{ ".pulumi/credentials.json": login }]],
+    ["that login is in PULUMI_HOME", cloud, [{ "p/credentials.json": login }, { PULUMI_HOME: "~/p" }]],
+    ["it is in its own directory", cloud, [{ "c/credentials.json": login }, { PULUMI_CREDENTIALS_PATH: "~/c" }]],
+    ["no one is logged in", undefined, [{}, { AI_AGENT: "1" }]],
+    ["the user has logged out", undefined, [{ ".pulumi/credentials.json": '{"accounts": {}}' }]],
+    ["CI passes empty variables", undefined, [{}, { PULUMI_ACCESS_TOKEN: "", PULUMI_BACKEND_URL: "" }]],
   ])("when %s", (_title, backend, asked) => expect(ask(...asked)).toBe(backend));
 
-  test("is undecided if the login is unreadable, since a local state would be invisible to others", () => {
+  test("is undecided if the login is unreadable", () => {
     expect(() => ask({ ".pulumi/credentials.json": "{" })).toThrow(
       /credentials\.json cannot be read, so the location of the stack's state is unknown; run pulumi login/,
     );
@@ -460,6 +462,7 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
     };
     const settings = {
       program: pulumi,
+      backend: "own" as const,
       workspace,
       stack: { stack: "dev", env: secret },
       session: () => Promise.resolve(session),

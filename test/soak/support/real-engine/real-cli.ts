@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { randomUUID } from "node:crypto";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { createInterface } from "node:readline";
@@ -10,6 +11,14 @@ import { stateDir } from "../../../../src/system/paths.ts";
 
 /** Providers that this directory has a replacement for. */
 type ProviderName = "kubernetes" | "command";
+
+/** The variables of a login to a backend in this checkout's files. A new stack of the Pulumi CLI needs one. */
+export function fileLogin(): Record<string, string> {
+  const [state, passphrase] = [join(stateDir, "state"), join(stateDir, "passphrase")];
+  mkdirSync(state, { recursive: true, mode: 0o700 });
+  if (!existsSync(passphrase)) writeFileSync(passphrase, randomUUID(), { mode: 0o600 });
+  return { PULUMI_BACKEND_URL: `file://${state}`, PULUMI_CONFIG_PASSPHRASE_FILE: passphrase };
+}
 
 /** The Pulumi CLI from its Go module, with Pulumi's own providers if the machine has them. */
 export class RealCli {
@@ -36,6 +45,7 @@ cd node_modules/quorum/policy && exec node ${sdk("run-policy-pack")} "$1" .
 `;
     writeFileSync(this.policyPack, pack, { mode: 0o755 });
     this.env = {
+      ...fileLogin(),
       PATH: `${this.#folder}${delimiter}${process.env["PATH"] ?? ""}`,
       REAL_PULUMI: binaryPath("pulumi", "pulumi"),
       PULUMI_SKIP_UPDATE_CHECK: "true",
@@ -68,13 +78,9 @@ cd node_modules/quorum/policy && exec node ${sdk("run-policy-pack")} "$1" .
 
   /** Runs one of Pulumi's own commands on the project and the state of quorum's commands. */
   run(stack: string, ...args: string[]): Promise<ProcessResult> {
-    const state = {
-      PULUMI_BACKEND_URL: `file://${join(stateDir, "state")}`,
-      PULUMI_CONFIG_PASSPHRASE_FILE: join(stateDir, "passphrase"),
-    };
     return runProcess(join(this.#folder, "pulumi"), [...args, "--non-interactive", "--stack", stack], {
       cwd: join(stateDir, "pulumi"),
-      env: { ...this.env, ...state },
+      env: this.env,
     });
   }
 
