@@ -1,7 +1,10 @@
 import { execFileSync } from "node:child_process";
+import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { alertmanagerTargets, prometheusConfig } from "../../../src/plan/monitoring/scrape/prometheus.ts";
 import { meshCertificates } from "../../../src/plan/monitoring/scrape/mesh-jobs.ts";
 import { scrapeJobs } from "../../../src/plan/monitoring/scrape/scrape-jobs.ts";
@@ -11,6 +14,8 @@ import { objectsOf, runProgram } from "../../support/run-program.ts";
 import { runnableSections } from "../../support/stack-sections.ts";
 import { allParts, needs } from "./scrape-needs.ts";
 import { settings } from "./prometheus-settings.ts";
+import { PrometheusProcess } from "../../data/dashboards/prometheus-process.ts";
+import { hangMillis } from "../../support/hang-timeout.ts";
 import { isMissing } from "../../support/missing-program.ts";
 
 const promtool = binaryPath("prometheus", "promtool");
@@ -64,4 +69,28 @@ describe("Prometheus' configuration", () => {
       check(data("prometheus-config")["prometheus.yml"] ?? "", rules);
     },
   );
+});
+
+it.skipIf(isMissing(promtool))("Prometheus scrapes a service at a path with $", async () => {
+  const path = "/m$1e/$$/${x}";
+  const inputs = needs({ services: { web: { type: "business", port: 80, scrape: true, scrapeAt: { path } } } });
+  const labels = {
+    __meta_kubernetes_namespace: inputs.namespaces.apps,
+    __meta_kubernetes_service_name: "web",
+    __meta_kubernetes_service_label_apptype: "business",
+  };
+  const asked: string[] = [];
+  const service = createServer(({ url = "" }, answer) => answer.end(void asked.push(decodeURIComponent(url))));
+  await once(service.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void service.close());
+  const target = `127.0.0.1:${(service.address() as AddressInfo).port}`;
+  const jobs = scrapeJobs(inputs)
+    .filter(({ job_name }) => job_name === "business-metrics")
+    .map((job) => ({ ...job, kubernetes_sd_configs: [], static_configs: [{ targets: [target], labels }] }));
+  const prometheus = await PrometheusProcess.start({
+    "prometheus.yml": prometheusConfig(settings({ jobs, scrapeIntervalSeconds: 1 })),
+  });
+  onTestFinished(() => prometheus.remove());
+  await vi.waitFor(() => expect(asked).not.toEqual([]), hangMillis);
+  expect(asked[0]).toBe(path);
 });

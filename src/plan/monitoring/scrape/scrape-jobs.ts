@@ -235,7 +235,14 @@ function ownNamespaceRoles(services: ScrapeInputs["services"]): Relabelling[] {
         : []),
       ...(path === undefined
         ? []
-        : [{ source_labels: [serviceNameLabel], regex: name, target_label: "__metrics_path__", replacement: path }]),
+        : [
+            {
+              source_labels: [serviceNameLabel],
+              regex: name,
+              target_label: "__metrics_path__",
+              replacement: path.replaceAll("$", "$$$$"),
+            },
+          ]),
     ];
   });
 }
