@@ -1,8 +1,10 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { lessRestricted, podSecurityLabels } from "../../src/plan/security/index.ts";
+import { partDaemonSet, partMetadata } from "./part-pods.ts";
 import { restrictedContainer, restrictedPod } from "./restricted.ts";
 import { accountSubjects, grantClusterRole, grantRole } from "./rbac.ts";
+import { volumeUsagePod } from "./volume-usage.ts";
 
 export interface LocalPathArgs {
   /** Image of rancher/local-path-provisioner. */
@@ -17,6 +19,8 @@ export interface LocalPathArgs {
   readonly className?: string | undefined;
   /** Name of a second StorageClass, which always deletes released volumes. @default none */
   readonly scratchClassName?: string | undefined;
+  /** Whether a pod on each node reports the size of each volume to node-exporter. `helperImage` then needs BusyBox's tools. @default false */
+  readonly measuresVolumes?: boolean;
 }
 
 const namespaceName = "local-path-storage";
@@ -85,6 +89,10 @@ export class LocalPath extends pulumi.ComponentResource {
       ).metadata.name;
     this.className = storageClass(`${name}-class`, args.className ?? "local-path", true, args.retain === true);
     if (args.scratchClassName !== undefined) storageClass(`${name}-scratch-class`, args.scratchClassName, false, false);
+    if (args.measuresVolumes === true) {
+      const metadata = partMetadata({ app: "volume-usage" }, namespace);
+      partDaemonSet(`${name}-usage`, { ...volumeUsagePod(args.helperImage, args.path), metadata }, parent);
+    }
     this.registerOutputs({});
   }
 

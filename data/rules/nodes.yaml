@@ -37,6 +37,12 @@ groups:
         expr: |
           1 - max by (node, mountpoint, device) (node_filesystem_avail_bytes{job="node-exporter"})
             / max by (node, mountpoint, device) (node_filesystem_size_bytes{job="node-exporter"} > 0)
+      # Writable file systems, except those below a level that is normal in this cluster.
+      - record: node:filesystem_watched:info
+        expr: |
+          group by (node, mountpoint, device) (node_filesystem_readonly{job="node-exporter"} == 0)
+            unless on (node, mountpoint, device)
+          node:filesystem_used:ratio <= scalar(quorum:disk_tolerated_ratio)
       - record: node:filesystem_inodes_used:ratio
         expr: |
           1 - max by (node, mountpoint, device) (node_filesystem_files_free{job="node-exporter"})
@@ -139,51 +145,57 @@ groups:
             {{ $value | humanizePercentage }} of the memory of {{ $labels.node }} is in use. When it is full, the
             kubelet evicts pods, or the kernel kills processes.
           runbook_url: docs/runbooks/node-pressure.md
-      # The kubelet removes unused images from 85 % on, so growth below that is often its own.
+      # The kubelet evicts pods when 85 % of the disk with the images is used, so that is when a disk is full.
       - alert: NodeFilesystemFillingUp
         expr: |
           max by (node, mountpoint, device) (
-            predict_linear(node_filesystem_avail_bytes{job="node-exporter"}[6h], 24 * 3600) < 0
-              and
-            node_filesystem_readonly{job="node-exporter"} == 0
+            predict_linear(node_filesystem_avail_bytes{job="node-exporter"}[6h], 24 * 3600)
+              < 0.15 * node_filesystem_size_bytes{job="node-exporter"}
           )
             and on (node, mountpoint, device)
-          node:filesystem_used:ratio > 0.85
+          node:filesystem_used:ratio > 0.7
+            and on (node, mountpoint, device)
+          node:filesystem_watched:info
         for: 10m
         keep_firing_for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "Filesystem {{ $labels.mountpoint }} of {{ $labels.node }} is predicted to be full within a day"
+          summary: "Filesystem {{ $labels.mountpoint }} of {{ $labels.node }} is predicted to be too full within a day"
           description: >-
-            At the rate of the last six hours, the filesystem {{ $labels.mountpoint }} of {{ $labels.node }} will be
-            full in less than a day.
+            At the rate of the last six hours, more than 85% of the filesystem {{ $labels.mountpoint }} of
+            {{ $labels.node }} will be in use in less than a day.
+            {{- range $i, $volume := printf "sort_desc(topk(3, quorum_local_volume_used_bytes{node=%q, device=%q}))" $labels.node $labels.device | query }}
+            {{- if $i }},{{ else }} Its largest volumes:{{ end }} {{ $volume.Labels.claim }} ({{ humanize1024 $volume.Value }}B){{ end }}
           runbook_url: docs/runbooks/node-disk-full.md
       - alert: NodeFilesystemFillingUp
         expr: |
           max by (node, mountpoint, device) (
-            predict_linear(node_filesystem_avail_bytes{job="node-exporter"}[30m], 2 * 3600) < 0
-              and
-            node_filesystem_readonly{job="node-exporter"} == 0
+            predict_linear(node_filesystem_avail_bytes{job="node-exporter"}[30m], 2 * 3600)
+              < 0.15 * node_filesystem_size_bytes{job="node-exporter"}
           )
             and on (node, mountpoint, device)
-          node:filesystem_used:ratio > 0.85
-        for: 10m
+          node:filesystem_used:ratio > 0.7
+            and on (node, mountpoint, device)
+          node:filesystem_watched:info
+        for: 5m
         keep_firing_for: 5m
         labels:
           severity: critical
         annotations:
-          summary: "Filesystem {{ $labels.mountpoint }} of {{ $labels.node }} is predicted to be full within two hours"
+          summary: "Filesystem {{ $labels.mountpoint }} of {{ $labels.node }} is predicted to be too full within two hours"
           description: >-
-            At the rate of the last half hour, the filesystem {{ $labels.mountpoint }} of {{ $labels.node }} will be
-            full in less than two hours.
+            At the rate of the last half hour, more than 85% of the filesystem {{ $labels.mountpoint }} of
+            {{ $labels.node }} will be in use in less than two hours.
+            {{- range $i, $volume := printf "sort_desc(topk(3, quorum_local_volume_used_bytes{node=%q, device=%q}))" $labels.node $labels.device | query }}
+            {{- if $i }},{{ else }} Its largest volumes:{{ end }} {{ $volume.Labels.claim }} ({{ humanize1024 $volume.Value }}B){{ end }}
           runbook_url: docs/runbooks/node-disk-full.md
       - alert: NodeFilesystemAlmostFull
         expr: |
-          node:filesystem_used:ratio > 0.9
+          node:filesystem_used:ratio > 0.8
             and on (node, mountpoint, device)
-          max by (node, mountpoint, device) (node_filesystem_readonly{job="node-exporter"}) == 0
-        for: 5m
+          node:filesystem_watched:info
+        for: 1m
         keep_firing_for: 5m
         labels:
           severity: critical
@@ -192,12 +204,14 @@ groups:
           description: >-
             {{ $value | humanizePercentage }} of the filesystem {{ $labels.mountpoint }} of {{ $labels.node }} is in
             use.
+            {{- range $i, $volume := printf "sort_desc(topk(3, quorum_local_volume_used_bytes{node=%q, device=%q}))" $labels.node $labels.device | query }}
+            {{- if $i }},{{ else }} Its largest volumes:{{ end }} {{ $volume.Labels.claim }} ({{ humanize1024 $volume.Value }}B){{ end }}
           runbook_url: docs/runbooks/node-disk-full.md
       - alert: NodeFilesystemAlmostFull
         expr: |
-          node:filesystem_used:ratio > 0.85
+          node:filesystem_used:ratio > 0.75
             and on (node, mountpoint, device)
-          max by (node, mountpoint, device) (node_filesystem_readonly{job="node-exporter"}) == 0
+          node:filesystem_watched:info
         for: 30m
         keep_firing_for: 5m
         labels:
@@ -207,6 +221,8 @@ groups:
           description: >-
             {{ $value | humanizePercentage }} of the filesystem {{ $labels.mountpoint }} of {{ $labels.node }} is in
             use.
+            {{- range $i, $volume := printf "sort_desc(topk(3, quorum_local_volume_used_bytes{node=%q, device=%q}))" $labels.node $labels.device | query }}
+            {{- if $i }},{{ else }} Its largest volumes:{{ end }} {{ $volume.Labels.claim }} ({{ humanize1024 $volume.Value }}B){{ end }}
           runbook_url: docs/runbooks/node-disk-full.md
       - alert: NodeInodesAlmostFull
         expr: |
@@ -217,6 +233,22 @@ groups:
         keep_firing_for: 5m
         labels:
           severity: warning
+        annotations:
+          summary: "Filesystem {{ $labels.mountpoint }} of {{ $labels.node }} is almost out of inodes"
+          description: >-
+            {{ $value | humanizePercentage }} of the inodes of {{ $labels.mountpoint }} of {{ $labels.node }} are in
+            use. When none are free, no files can be created.
+          runbook_url: docs/runbooks/node-disk-full.md
+      # The kubelet evicts pods at 95 %.
+      - alert: NodeInodesAlmostFull
+        expr: |
+          node:filesystem_inodes_used:ratio > 0.93
+            and on (node, mountpoint, device)
+          max by (node, mountpoint, device) (node_filesystem_readonly{job="node-exporter"}) == 0
+        for: 1m
+        keep_firing_for: 5m
+        labels:
+          severity: critical
         annotations:
           summary: "Filesystem {{ $labels.mountpoint }} of {{ $labels.node }} is almost out of inodes"
           description: >-

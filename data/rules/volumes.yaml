@@ -21,6 +21,17 @@ groups:
           )
             or
           min by (namespace, persistentvolumeclaim) (kube_pod_spec_volumes_persistentvolumeclaims_readonly) == 1
+      # Claims of directories or disks of a node. The kubelet reports the whole file system for them, which has its own alerts if
+      # node-exporter runs.
+      - record: persistentvolumeclaim:on_node_disk:info
+        expr: |
+          group by (namespace, persistentvolumeclaim) (
+            kube_persistentvolumeclaim_info
+              and on (volumename)
+            label_replace(kube_persistentvolume_info{local_path!=""}, "volumename", "$1", "persistentvolume", "(.+)")
+          )
+            and on ()
+          up{job="node-exporter"}
   - name: quorum-volumes
     rules:
       - alert: PersistentVolumeFillingUp
@@ -31,7 +42,7 @@ groups:
             and on (namespace, persistentvolumeclaim)
           persistentvolumeclaim:used:ratio > 0.7
             unless on (namespace, persistentvolumeclaim)
-          persistentvolumeclaim:read_only:max
+          (persistentvolumeclaim:read_only:max or persistentvolumeclaim:on_node_disk:info)
         for: 1h
         keep_firing_for: 5m
         labels:
@@ -55,7 +66,7 @@ groups:
             persistentvolumeclaim:used:ratio > 0.95
           )
             unless on (namespace, persistentvolumeclaim)
-          persistentvolumeclaim:read_only:max
+          (persistentvolumeclaim:read_only:max or persistentvolumeclaim:on_node_disk:info)
         for: 5m
         keep_firing_for: 5m
         labels:
@@ -70,7 +81,7 @@ groups:
         expr: |
           persistentvolumeclaim:inodes_used:ratio > 0.9
             unless on (namespace, persistentvolumeclaim)
-          persistentvolumeclaim:read_only:max
+          (persistentvolumeclaim:read_only:max or persistentvolumeclaim:on_node_disk:info)
         for: 15m
         keep_firing_for: 5m
         labels:

@@ -38,6 +38,7 @@ import type { ClusterRecordFile } from "./record-file.ts";
 import { encryptedPaths, mapSecrets, type StoredConfig, type ValuePath } from "./encrypted.ts";
 import { type ChartEntry, loadBalancerCharts } from "./load-balancer-charts.ts";
 import { withRequestsOfLimits } from "./limit-requests.ts";
+import { withImageCollection } from "./image-collection.ts";
 import { withLocalDefaults } from "./local-defaults.ts";
 import { type OwnKeys, withOwnKeys } from "./own-keys.ts";
 import { plainSecrets } from "./plain-secrets.ts";
@@ -146,9 +147,14 @@ export function parseConfig(given: Raw, options: ParseOptions = {}): Config {
 }
 
 function withEditionDefaults(own: OwnKeys): OwnKeys {
-  const { requestsLimits, completesLocalHosts } = defaultsOf(editionSchema.safeParse(own.raw["edition"]).data);
+  const { requestsLimits, completesLocalHosts, deletesImagesEarly } = defaultsOf(
+    editionSchema.safeParse(own.raw["edition"]).data,
+  );
   const raw = mapValues(own.raw, (value, name) => {
-    if (name === "controlPlane" && completesLocalHosts) return withLocalDefaults(value);
+    if (name === "controlPlane") {
+      const completed = completesLocalHosts ? withLocalDefaults(value) : value;
+      return deletesImagesEarly ? withImageCollection(completed) : completed;
+    }
     return requestsLimits && ["services", "jobs"].includes(name) ? withRequestsOfLimits(value) : value;
   });
   return { ...own, raw };

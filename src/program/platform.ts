@@ -144,6 +144,7 @@ function createStorage({ config, provider, images }: StackContext): LocalPath | 
       scratchClassName: scratchClassOf(config),
       image: images.thirdParty("local-path-provisioner"),
       helperImage: images.thirdParty("busybox"),
+      measuresVolumes: config.monitoring.nodeExporter.enabled,
     },
     { provider },
   );

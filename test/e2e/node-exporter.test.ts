@@ -46,6 +46,15 @@ describe("node-exporter", () => {
     expect(await query("quorum_etcd_backup_keys")).toBeGreaterThan(100);
   });
 
+  test("reports the size of each local volume with its disk, whose alerts replace those of the volume", async () => {
+    const claims = await counted('kubelet_volume_stats_capacity_bytes{namespace="monitoring"}');
+    const measured =
+      'quorum_local_volume_used_bytes{claim=~"monitoring/.+"} > 0 and on (node, device) node:filesystem_used:ratio';
+    expect(claims).toBeGreaterThan(0);
+    await expect.poll(() => counted(measured), { timeout: 60_000 }).toBe(claims);
+    expect(await counted('persistentvolumeclaim:on_node_disk:info{namespace="monitoring"}')).toBe(claims);
+  });
+
   test("labels each series with its node", async () => {
     expect(await counted('node_time_seconds{job="node-exporter",node=""}')).toBe(0);
     expect(await counted('node_time_seconds{job="node-exporter",node!=""}')).toBe(

@@ -21,6 +21,7 @@ const configured = scrapeRules({
   alertmanagers: 0,
   expectedJobs: ["apiserver", "cadvisor", "kubelet", "node-exporter", ...ownJobs],
   controlPlaneOfOthers: true,
+  toleratedDiskRatio: 0.87,
 });
 const own: Series = Object.fromEntries(ownJobs.map((job) => [`up{job="${job}", instance="own"}`, "1x150"]));
 /** The ends of a quiet hour, of the scenario, and of its expected consequences. */

@@ -34,6 +34,8 @@ export interface EditionDefaults {
   readonly rejectsEmptyKeys: boolean;
   /** Whether `up` refuses every service that stays but loses its claim. Otherwise it does so only if a key without a value is the cause. */
   readonly refusesLostClaims: boolean;
+  /** Whether the kubelets of own hosts delete unused images before a disk has alerts, instead of when they begin to evict pods. */
+  readonly deletesImagesEarly: boolean;
 }
 
 const first: EditionDefaults = {
@@ -53,6 +55,7 @@ const first: EditionDefaults = {
   buildsForAllNodes: false,
   rejectsEmptyKeys: false,
   refusesLostClaims: false,
+  deletesImagesEarly: false,
 };
 const second: EditionDefaults = {
   ...first,
@@ -78,6 +81,7 @@ const fourth: EditionDefaults = {
   ...third,
   rejectsEmptyKeys: true,
   refusesLostClaims: true,
+  deletesImagesEarly: true,
 };
 
 /** An edition never changes once it is released: a new default needs a new edition. docs/upgrading.md lists them. */

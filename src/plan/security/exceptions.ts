@@ -48,6 +48,7 @@ type Placed = Reason & { readonly place?: NamespaceRole; readonly name: string }
 
 const nodeReason = "only root can read on the node";
 const rootOfHost = { rule: "restricted-security", kind: "CronJob", place: "agents" } as const;
+const volumeUsage = { kind: "DaemonSet", name: "local-path-storage/volume-usage" } as const;
 const asIstio = "it is from Istio's charts";
 const ephemeralNote = "data of local hosts is temporary, as their volumes are directories on this machine";
 
@@ -75,6 +76,8 @@ const others: readonly Placed[] = [
     reason:
       "only the provisioner runs there, which only connects to the API server, and its helper pods, which have no connections",
   },
+  { ...volumeUsage, rule: "restricted-security", reason: `it measures volumes of any user, which ${nodeReason}` },
+  { ...volumeUsage, rule: "probes", reason: "it only writes a file, and gets no requests" },
   {
     rule: "restricted-security",
     kind: "DaemonSet",

@@ -99,8 +99,18 @@ export function rulesOf(config: StackContext["config"], jobs: readonly ScrapeJob
       expectedTargets: expectedTargets(config),
       controlPlaneOfOthers: config.controlPlane.mode === "existing",
       balancerAddress: balancerAddress(config),
+      toleratedDiskRatio: toleratedDiskRatio(config),
     }),
   };
+}
+
+/**
+ * Local hosts evict pods only when their machine's disk is all but full. In a cluster of others without the stack's local volumes, unused
+ * images fill a disk until the kubelet deletes them at 85 %, and clouds evict at 90 %.
+ */
+function toleratedDiskRatio({ controlPlane, storage }: StackContext["config"]): number | undefined {
+  if (controlPlane.mode === "kubeadm") return controlPlane.local ? 0.9 : undefined;
+  return storage.provisioner === "local-path" ? undefined : 0.87;
 }
 
 /** Address of a load balancer on the hosts; it is only monitored with node-exporter. */

@@ -194,20 +194,22 @@ tests:
       - series: node_filesystem_readonly{job="node-exporter", node="a", mountpoint="/", device="/dev/sda1", fstype="ext4"}
         values: 0x180
     alert_rule_test:
-      - { eval_time: 300m, alertname: NodeFilesystemFillingUp, exp_alerts: [] }
-      # Half an hour before it is full, and before the kubelet evicts pods.
-      - eval_time: 324m
+      - { eval_time: 250m, alertname: NodeFilesystemFillingUp, exp_alerts: [] }
+      # At 75 %, half an hour before the kubelet evicts pods.
+      - eval_time: 274m
         alertname: NodeFilesystemFillingUp
         exp_alerts:
           - exp_labels: { severity: critical, node: a, mountpoint: /, device: /dev/sda1 }
             exp_annotations:
-              summary: Filesystem / of a is predicted to be full within two hours
-              description: At the rate of the last half hour, the filesystem / of a will be full in less than two hours.
+              summary: Filesystem / of a is predicted to be too full within two hours
+              description: >-
+                At the rate of the last half hour, more than 85% of the filesystem / of a will be in use in less than two hours.
               runbook_url: docs/runbooks/node-disk-full.md
           - exp_labels: { severity: warning, node: a, mountpoint: /, device: /dev/sda1 }
             exp_annotations:
-              summary: Filesystem / of a is predicted to be full within a day
-              description: At the rate of the last six hours, the filesystem / of a will be full in less than a day.
+              summary: Filesystem / of a is predicted to be too full within a day
+              description: >-
+                At the rate of the last six hours, more than 85% of the filesystem / of a will be in use in less than a day.
               runbook_url: docs/runbooks/node-disk-full.md
   - name: file systems that fill up, that are full, and that are read-only
     interval: 4m
@@ -234,41 +236,78 @@ tests:
       - series: node_filesystem_readonly{job="node-exporter", node="a", mountpoint="/data", device="/dev/sdb1", fstype="ext4"}
         values: 0x150
     alert_rule_test:
-      # At 85 % the kubelet removes unused images, which might be the only thing that grows.
-      - { eval_time: 390m, alertname: NodeFilesystemFillingUp, exp_alerts: [] }
-      - eval_time: 430m
+      - { eval_time: 90m, alertname: NodeFilesystemFillingUp, exp_alerts: [] }
+      - eval_time: 130m
         alertname: NodeFilesystemFillingUp
         exp_alerts:
           - exp_labels: { severity: warning, node: a, mountpoint: /, device: /dev/sda1 }
             exp_annotations:
-              summary: Filesystem / of a is predicted to be full within a day
-              description: At the rate of the last six hours, the filesystem / of a will be full in less than a day.
+              summary: Filesystem / of a is predicted to be too full within a day
+              description: >-
+                At the rate of the last six hours, more than 85% of the filesystem / of a will be in use in less than a day.
               runbook_url: docs/runbooks/node-disk-full.md
-      - { eval_time: 420m, alertname: NodeFilesystemAlmostFull, exp_alerts: [] }
-      # More than 90 %, since just now.
-      - eval_time: 506m
+      - { eval_time: 220m, alertname: NodeFilesystemAlmostFull, exp_alerts: [] }
+      - eval_time: 280m
         alertname: NodeFilesystemAlmostFull
         exp_alerts:
           - exp_labels: { severity: warning, node: a, mountpoint: /, device: /dev/sda1 }
             exp_annotations:
               summary: Filesystem / of a is getting full
               description: >-
-                90.2% of the filesystem / of a is in use.
+                79% of the filesystem / of a is in use.
               runbook_url: docs/runbooks/node-disk-full.md
-      - eval_time: 540m
+  - name: a volume suddenly fills the disk, but not yet to the 85 % at which pods are evicted
+    interval: 1m
+    input_series:
+      - series: node_filesystem_avail_bytes{job="node-exporter", node="a", mountpoint="/", device="/dev/sda1", fstype="ext4"}
+        values: 600x4 190x5
+      - series: node_filesystem_size_bytes{job="node-exporter", node="a", mountpoint="/", device="/dev/sda1", fstype="ext4"}
+        values: 1000x10
+      - series: node_filesystem_readonly{job="node-exporter", node="a", mountpoint="/", device="/dev/sda1", fstype="ext4"}
+        values: 0x10
+      - series: quorum_local_volume_used_bytes{job="node-exporter", node="a", device="/dev/sda1", claim="apps/data-db-0"}
+        values: 536870912x10
+      - series: quorum_local_volume_used_bytes{job="node-exporter", node="a", device="/dev/sda1", claim="apps/uploads"}
+        values: 6442450944x10
+      - series: quorum_local_volume_used_bytes{job="node-exporter", node="a", device="/dev/sda1", claim="apps/cache"}
+        values: 1048576x10
+      - series: quorum_local_volume_used_bytes{job="node-exporter", node="a", device="/dev/sda1", claim="apps/small"}
+        values: 4096x10
+      - series: quorum_local_volume_used_bytes{job="node-exporter", node="a", device="/dev/sdb1", claim="apps/other-disk"}
+        values: 1099511627776x10
+      - series: quorum_local_volume_used_bytes{job="node-exporter", node="b", device="/dev/sda1", claim="apps/other-node"}
+        values: 1099511627776x10
+    alert_rule_test:
+      - eval_time: 6m
         alertname: NodeFilesystemAlmostFull
         exp_alerts:
           - exp_labels: { severity: critical, node: a, mountpoint: /, device: /dev/sda1 }
             exp_annotations:
               summary: Filesystem / of a is almost full
               description: >-
-                92% of the filesystem / of a is in use.
+                81% of the filesystem / of a is in use. Its largest volumes: apps/uploads (6GiB), apps/data-db-0 (512MiB), apps/cache (1MiB)
               runbook_url: docs/runbooks/node-disk-full.md
-          - exp_labels: { severity: warning, node: a, mountpoint: /, device: /dev/sda1 }
+  - name: in a cloud, unused images fill a disk to 84 %, and later something else to 88 %
+    interval: 1m
+    input_series:
+      - series: node_filesystem_avail_bytes{job="node-exporter", node="a", mountpoint="/", device="/dev/sda1", fstype="ext4"}
+        values: 160x40 120x5
+      - series: node_filesystem_size_bytes{job="node-exporter", node="a", mountpoint="/", device="/dev/sda1", fstype="ext4"}
+        values: 1000x46
+      - series: node_filesystem_readonly{job="node-exporter", node="a", mountpoint="/", device="/dev/sda1", fstype="ext4"}
+        values: 0x46
+      - series: quorum:disk_tolerated_ratio
+        values: 0.87x46
+    alert_rule_test:
+      - { eval_time: 40m, alertname: NodeFilesystemAlmostFull, exp_alerts: [] }
+      - eval_time: 42m
+        alertname: NodeFilesystemAlmostFull
+        exp_alerts:
+          - exp_labels: { severity: critical, node: a, mountpoint: /, device: /dev/sda1 }
             exp_annotations:
-              summary: Filesystem / of a is getting full
+              summary: Filesystem / of a is almost full
               description: >-
-                92% of the filesystem / of a is in use.
+                88% of the filesystem / of a is in use.
               runbook_url: docs/runbooks/node-disk-full.md
   - name: file systems without inodes
     interval: 1m
@@ -287,10 +326,25 @@ tests:
       - series: node_filesystem_readonly{job="node-exporter", node="b", mountpoint="/", device="/dev/sda1", fstype="btrfs"}
         values: 0x30
     alert_rule_test:
-      - { eval_time: 14m, alertname: NodeInodesAlmostFull, exp_alerts: [] }
+      - { eval_time: 0m, alertname: NodeInodesAlmostFull, exp_alerts: [] }
+      - eval_time: 14m
+        alertname: NodeInodesAlmostFull
+        exp_alerts:
+          - exp_labels: { severity: critical, node: a, mountpoint: /, device: /dev/sda1 }
+            exp_annotations:
+              summary: Filesystem / of a is almost out of inodes
+              description: >-
+                95% of the inodes of / of a are in use. When none are free, no files can be created.
+              runbook_url: docs/runbooks/node-disk-full.md
       - eval_time: 16m
         alertname: NodeInodesAlmostFull
         exp_alerts:
+          - exp_labels: { severity: critical, node: a, mountpoint: /, device: /dev/sda1 }
+            exp_annotations:
+              summary: Filesystem / of a is almost out of inodes
+              description: >-
+                95% of the inodes of / of a are in use. When none are free, no files can be created.
+              runbook_url: docs/runbooks/node-disk-full.md
           - exp_labels: { severity: warning, node: a, mountpoint: /, device: /dev/sda1 }
             exp_annotations:
               summary: Filesystem / of a is almost out of inodes

@@ -175,3 +175,28 @@ tests:
               description: >-
                 96% of the volume of apps/data-db-0 is in use. When it is full, its service cannot write.
               runbook_url: docs/runbooks/volume-full.md
+  - name: a local volume, for which the kubelet reports the filling disk of its node, and a volume with its own disk
+    interval: 4m
+    input_series:
+      - series: up{job="node-exporter", node="a"}
+        values: 1x40
+      - series: kubelet_volume_stats_available_bytes{job="kubelet", node="a", namespace="apps", persistentvolumeclaim="local"}
+        values: 90-1x40
+      - series: kubelet_volume_stats_capacity_bytes{job="kubelet", node="a", namespace="apps", persistentvolumeclaim="local"}
+        values: 1000x40
+      - series: kube_persistentvolumeclaim_info{namespace="apps", persistentvolumeclaim="local", volumename="pvc-local"}
+        values: 1x40
+      - series: kube_persistentvolume_info{persistentvolume="pvc-local", local_path="/opt/local-path-provisioner/pvc-local_apps_local"}
+        values: 1x40
+      - series: kubelet_volume_stats_available_bytes{job="kubelet", node="a", namespace="apps", persistentvolumeclaim="own"}
+        values: 90-1x40
+      - series: kubelet_volume_stats_capacity_bytes{job="kubelet", node="a", namespace="apps", persistentvolumeclaim="own"}
+        values: 1000x40
+      - series: kube_persistentvolumeclaim_info{namespace="apps", persistentvolumeclaim="own", volumename="pvc-own"}
+        values: 1x40
+      - series: kube_persistentvolume_info{persistentvolume="pvc-own"}
+        values: 1x40
+    promql_expr_test:
+      - expr: count by (persistentvolumeclaim) (ALERTS{alertstate="firing"})
+        eval_time: 2h
+        exp_samples: [{ labels: '{persistentvolumeclaim="own"}', value: 2 }]

@@ -174,6 +174,12 @@ export const exemptions: readonly Exemption[] = [
     check: "pod-networkpolicy",
     reason: systemNamespace,
   },
+  ...Object.entries({
+    "pod-networkpolicy": "it opens no port and no connection",
+    "container-security-context-user-group-id": "only root can read the directories of volumes of any user",
+  }).map(([check, reason]): Exemption => {
+    return { object: "DaemonSet/local-path-storage/volume-usage", check, reason };
+  }),
 ];
 
 const gateways = ["Deployment/istio-system/istio-egress", "Deployment/ingress/istio-ingress"];

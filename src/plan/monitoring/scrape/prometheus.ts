@@ -108,6 +108,8 @@ export function scrapeRules(settings: {
   readonly controlPlaneOfOthers?: boolean | undefined;
   /** Address that one of the hosts must have, if node-exporter reports their addresses. */
   readonly balancerAddress?: string | undefined;
+  /** Usage of a node's disk up to which no alert fires. @default the alerts' own levels */
+  readonly toleratedDiskRatio?: number | undefined;
 }): string {
   return constantRuleFile("prometheus", [
     constantRule("quorum:prometheus_expected_series", settings.expectedSeries),
@@ -122,6 +124,9 @@ export function scrapeRules(settings: {
       constantRule("quorum:scrape_job_targets", targets, { job }),
     ),
     ...(settings.controlPlaneOfOthers === true ? [constantRule("quorum:control_plane_of_others_info", 1)] : []),
+    ...(settings.toleratedDiskRatio === undefined
+      ? []
+      : [constantRule("quorum:disk_tolerated_ratio", settings.toleratedDiskRatio)]),
     ...(settings.balancerAddress === undefined
       ? []
       : [constantRule("quorum:balancer_address_info", 1, { address: settings.balancerAddress })]),

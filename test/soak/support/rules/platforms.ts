@@ -138,7 +138,7 @@ const gke: Platform = {
     },
     {
       what: "the disk of a node is full",
-      alerts: { NodeFilesystemAlmostFull: 2, NodeFilesystemFillingUp: 1, NodeInodesAlmostFull: 1 },
+      alerts: { NodeFilesystemAlmostFull: 2, NodeFilesystemFillingUp: 1, NodeInodesAlmostFull: 2 },
       series: {
         'node_filesystem_avail_bytes{job="node-exporter", node="a", mountpoint="/mnt/stateful_partition", device="/dev/mnt/stateful_partition"}':
           "500x60 50x90",
