@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { ArchiveStore, S3Store } from "../../src/plan/control-plane/etcd-jobs/index.ts";
+import { type ArchiveStore, archiveStoreName, type S3Store } from "../../src/plan/control-plane/etcd-jobs/index.ts";
 import { claimSpec } from "../platform/data-volume.ts";
 import { restrictedContainer } from "../platform/restricted.ts";
 import { fromSecret } from "../platform/secret-environment.ts";
@@ -33,8 +33,6 @@ export interface ArchiveStoreParts {
   readonly initContainers: readonly Container[];
 }
 
-/** Name of the claim and of the Secret. */
-const storeName = "etcd-archives";
 const caFile = "/etc/etcd-archives/ca.crt";
 /** The public CAs in rclone's image. rclone runs in Node's image, which has none. */
 const publicCaFile = "ca-certificates.crt";
@@ -49,7 +47,7 @@ export class ArchiveVolume extends pulumi.ComponentResource {
     super("quorum:control-plane:ArchiveVolume", name, {}, opts);
     this.#args = args;
     const { claim, s3 } = args.store;
-    const metadata = { name: storeName, namespace: args.namespace };
+    const metadata = { name: archiveStoreName, namespace: args.namespace };
     if (claim !== undefined) {
       const retain = args.retain ?? true;
       this.#claim = new k8s.core.v1.PersistentVolumeClaim(
@@ -89,7 +87,7 @@ export class ArchiveVolume extends pulumi.ComponentResource {
       ? { hostPath: { path: folder, type: "DirectoryOrCreate" } }
       : nfs
         ? { nfs: { ...nfs, readOnly } }
-        : { persistentVolumeClaim: { claimName: this.#claim?.metadata.name ?? storeName } };
+        : { persistentVolumeClaim: { claimName: this.#claim?.metadata.name ?? archiveStoreName } };
     return {
       env: [{ name: "STORE_FOLDER", value: etcdJobPaths.store }],
       mounts: [{ name: "store", mountPath: etcdJobPaths.store, readOnly }],
@@ -103,7 +101,7 @@ export class ArchiveVolume extends pulumi.ComponentResource {
     const { rcloneImage } = this.#args;
     if (rcloneImage === undefined) throw new pulumi.ResourceError("an object store needs the rclone image", this);
     const own = s3.caCertificate !== undefined;
-    const secretName = this.#secret?.metadata.name ?? storeName;
+    const secretName = this.#secret?.metadata.name ?? archiveStoreName;
     const plain: Readonly<Record<string, string>> = {
       RCLONE: `${etcdJobPaths.work}/rclone`,
       RCLONE_CONFIG: `${etcdJobPaths.work}/no-rclone.conf`,

@@ -7,6 +7,7 @@ import { writeUnavailable } from "../engine/stack-file/unavailable.ts";
 import { registryRuns } from "../local/cluster-project.ts";
 import { usesLocalRegistry } from "../local/local-registry.ts";
 import { NotCompiledError } from "../local/toolchain/index.ts";
+import { etcdJobsOf } from "../plan/control-plane/etcd-jobs/index.ts";
 import { requiredImages } from "../plan/features/index.ts";
 import { accessHints, withBalancedUrls } from "./access-hints.ts";
 import { withMigrationLogs } from "./app/migration-logs.ts";
@@ -129,9 +130,10 @@ export async function printRemainingDifferences({ hosts, log }: Run): Promise<vo
   for (const line of (await hosts?.remainingDifferences()) ?? []) log(line);
 }
 
-/** Runs the first backup of volumes with new settings, after a deployment of the whole stack. */
+/** Runs the first backup of etcd and of volumes with new settings, after a deployment of the whole stack. */
 export async function verifyBackups(run: Run): Promise<void> {
-  if (run.stack.config().backup === undefined || run.options.targets !== undefined) return;
+  const { backup, controlPlane } = run.stack.config();
+  if ((backup ?? etcdJobsOf(controlPlane).backup) === undefined || run.options.targets !== undefined) return;
   await (await import("./backup/first-backups.ts")).runFirstBackups(run);
 }
 

@@ -100,9 +100,11 @@ afterAll(async () => {
 /** These tests run in order: each starts with the archives that the previous one left. */
 describe("etcd archives in an object store", () => {
   test("are encrypted, read back before they get their final name, and listed", async () => {
+    const ofUp = stored();
+    expect(ofUp).toHaveLength(2);
     const { stdout } = await succeed(["backup", "run", "etcd", ...stack()]);
     expect(stdout).toMatch(/: verified\n[^]*stored archives-\d{8}T\d{6}Z-\d+\.tar\.age, /);
-    const names = stored();
+    const names = stored().filter((name) => !ofUp.includes(name));
     expect(names).toEqual([
       expect.stringMatching(/^archives-\d{8}T\d{6}Z-\d+\.tar\.age$/),
       expect.stringMatching(/\.tar\.age\.json$/),

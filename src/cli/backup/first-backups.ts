@@ -1,3 +1,4 @@
+import { archiveStoreName, etcdJobNames, etcdJobsOf } from "../../plan/control-plane/etcd-jobs/index.ts";
 import {
   drillOf,
   newVolumeExitCode,
@@ -5,16 +6,18 @@ import {
   volumeBackupName,
   type VolumeBackupPlan,
 } from "../../plan/platform/index.ts";
-import { contentHash } from "../../plan/util/index.ts";
+import { contentHash, list } from "../../plan/util/index.ts";
 import { stackBackups } from "../../plan/workloads/index.ts";
 import { annotationsOf, specOf } from "../../engine/kubernetes/live-fields.ts";
 import { getOne, getPermitted } from "../../engine/kubernetes/read-objects.ts";
+import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import { entryOf } from "../gitops/entries.ts";
 import type { Log } from "../output.ts";
 import type { Run } from "../run.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";
-import { JobTimeoutError } from "../jobs/job-end.ts";
+import { type JobEnd, JobTimeoutError, waitForJob } from "../jobs/job-end.ts";
+import { jobFromCronJob } from "../jobs/job-runs.ts";
 import { type BackupRun, nameOf, namespaceOf, runTask } from "./volume-backups.ts";
 
 type FirstBackupRun = Pick<BackupRun, "config" | "kubectl" | "options">;
@@ -23,21 +26,79 @@ type FirstBackupRun = Pick<BackupRun, "config" | "kubectl" | "options">;
 const verifiedAnnotation = "quorum.dev/backup-proven";
 
 /**
- * Backs up each claim whose repository, credentials, method or claim is new, so that a mistake fails now and not at night. Says so if a
- * volume is new, but has backups.
+ * Backs up etcd and each claim whose store, credentials, method or claim is new, so that a mistake fails now and not at night. Says so if
+ * a volume is new, but has backups.
  *
  * @throws if a backup fails
  */
 export async function runFirstBackups({ options, stack, log }: Run): Promise<void> {
   const run = { ...(await openStackCluster(stack)), options };
-  const backups = stackBackups(await withObjects(run.config));
-  const failures: string[] = [];
+  const backups = run.config.backup === undefined ? [] : stackBackups(await withObjects(run.config));
+  const ofEtcd = await runFirstArchive(run, log);
+  const ofVolumes: string[] = [];
   // One at a time, as the quota has room for few of these pods.
-  for (const each of backups) failures.push(...(await runFirstBackup(run, each, log)));
-  if (failures.length > 0)
-    throw new Error(
-      `the stack is deployed, but its backups do not work (see docs/runbooks/volume-backup.md):\n${failures.join("\n")}`,
+  for (const each of backups) ofVolumes.push(...(await runFirstBackup(run, each, log)));
+  const failures = Object.entries({ "etcd-backup": ofEtcd, "volume-backup": ofVolumes }).filter(
+    ([, lines]) => lines.length > 0,
+  );
+  if (failures.length === 0) return;
+  const runbooks = list(failures.map(([runbook]) => `docs/runbooks/${runbook}.md`));
+  const lines = failures.flatMap(([, ofKind]) => ofKind).join("\n");
+  throw new Error(`the stack is deployed, but its backups do not work (see ${runbooks}):\n${lines}`);
+}
+
+/** @returns the lines of a failure */
+async function runFirstArchive(run: FirstBackupRun, log: Log): Promise<string[]> {
+  const { kubectl, config, options } = run;
+  if (etcdJobsOf(config.controlPlane).backup === undefined) return [];
+  const namespace = config.namespaces.agents;
+  const [cronJob, secret, claim] = await Promise.all([
+    getOne(kubectl, "cronjob", namespace, etcdJobNames.backup),
+    getOne(kubectl, "secret", namespace, archiveStoreName),
+    getOne(kubectl, "pvc", namespace, archiveStoreName),
+  ]);
+  if (cronJob === undefined || entryOf(cronJob) !== undefined || specOf(cronJob)["suspend"] === true) return [];
+  // The pod has the store, the recipients and the images. The Secret's UID keeps the hash from revealing its keys.
+  const proof = contentHash({
+    all: JSON.stringify([
+      specOf(cronJob).jobTemplate,
+      secret?.metadata["uid"],
+      secret?.["data"],
+      claim?.metadata["uid"],
+    ]),
+  });
+  if (annotationsOf(cronJob)[verifiedAnnotation] === proof) return [];
+  log("etcd: first backup with these settings");
+  const job = jobFromCronJob(cronJob, { name: `${etcdJobNames.backup}-${Date.now().toString(36)}` }, (spec) => spec);
+  await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(job) });
+  const end = await unlessRunning(waitForJob(kubectl, job, options), run, "etcd", log);
+  if (end === undefined) return [];
+  if (!end.succeeded) return ["etcd:", ...end.lines.map((line) => `  ${line}`)];
+  log(`etcd: ${end.lines.find((line) => line.startsWith("stored ")) ?? "backed up"}`);
+  await markVerified(run, cronJob, proof);
+  return [];
+}
+
+/** The end of a backup; undefined if it still runs after the timeout, as a large one does. */
+async function unlessRunning(
+  end: Promise<JobEnd>,
+  { options }: FirstBackupRun,
+  name: string,
+  log: Log,
+): Promise<JobEnd | undefined> {
+  return end.catch((error: unknown) => {
+    if (!(error instanceof JobTimeoutError && error.isRunning)) throw error;
+    const command = `npx quorum backup list${name === "etcd" ? " etcd" : ""} --stack ${options.stack}`;
+    log(
+      `${name}: the backup has not finished after ${options.timeoutSeconds} s, and keeps running; its result: ${command}`,
     );
+    return undefined;
+  });
+}
+
+async function markVerified({ kubectl }: FirstBackupRun, { metadata }: KubeObject, proof: string): Promise<void> {
+  const cronJob = ["cronjob", metadata.name, "-n", metadata.namespace ?? ""];
+  await kubectl.call(["annotate", ...cronJob, "--overwrite", `${verifiedAnnotation}=${proof}`]);
 }
 
 /** @returns the lines of a failure */
@@ -71,25 +132,11 @@ async function runFirstBackup(run: FirstBackupRun, each: VolumeBackupPlan, log: 
   const command = (args: string) => `npx quorum backup ${args} --stack ${options.stack}`;
   log(`${name}: first backup with these settings`);
   await warnOfRetainedVolumes(run, each, specOf(claim).storageClassName, log);
-  const end = await runTask(run, each, { mode: "backup", isFirst: true }).catch((error: unknown) => {
-    if (error instanceof JobTimeoutError && error.isRunning) return undefined;
-    throw error;
-  });
-  if (end === undefined) {
-    log(
-      `${name}: the backup has not finished after ${options.timeoutSeconds} s, and keeps running; its result: ${command("list")}`,
-    );
-  } else if (end.succeeded) {
+  const end = await unlessRunning(runTask(run, each, { mode: "backup", isFirst: true }), run, name, log);
+  if (end === undefined) return [];
+  if (end.succeeded) {
     log(`${name}: ${end.lines.at(-1)?.replace("volume-backup: ", "") ?? ""}`);
-    await kubectl.call([
-      "annotate",
-      "cronjob",
-      each.job,
-      "-n",
-      namespace,
-      "--overwrite",
-      `${verifiedAnnotation}=${proof}`,
-    ]);
+    await markVerified(run, cronJob, proof);
   } else if (end.exitCode === newVolumeExitCode) {
     log(`${name}: this volume is new, but BACKUPS EXIST of an earlier one. It is not backed up until you choose:`);
     log(`  restore them:               ${command(`restore ${name} --overwrite --yes`)}`);

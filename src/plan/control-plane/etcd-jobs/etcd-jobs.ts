@@ -92,6 +92,9 @@ export type EtcdJobControlPlane<Text = unknown> =
 export const etcdJobNames = { backup: "etcd-backup", maintenance: "etcd-maintenance", drill: "restore-drill" } as const;
 export type EtcdJobName = keyof typeof etcdJobNames;
 
+/** Name of the claim or the Secret of the archives' store. */
+export const archiveStoreName = "etcd-archives";
+
 /** The settings of the enabled tasks; undefined for the others. A drill without a backup has nothing to restore. */
 export function etcdJobsOf<Text>(controlPlane: EtcdJobControlPlane<Text>): EtcdJobSettings<Text> {
   if (controlPlane.mode === "existing") return {};

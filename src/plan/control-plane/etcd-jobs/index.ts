@@ -1,6 +1,7 @@
 export { etcdJobProblems } from "./etcd-job-checks.ts";
 export {
   type ArchiveStore,
+  archiveStoreName,
   type EtcdJobControlPlane,
   etcdJobEndpoints,
   etcdJobImages,
