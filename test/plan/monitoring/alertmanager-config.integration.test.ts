@@ -98,6 +98,7 @@ describe.skipIf(isMissing(amtool))("amtool", () => {
   it.each<[string, string, Labels, number]>([
     ["CRITICAL ServiceDown in apps/shop (2 times)", "firing", labels, 2],
     ["RESOLVED ServiceDown in apps/shop", "resolved", labels, 0],
+    ["[prod] RESOLVED ServiceDown in apps/shop", "resolved", { ...labels, stack: "prod" }, 0],
     ["WARNING NodePressure", "firing", { alertname: "NodePressure", severity: "warning" }, 1],
     ["ALERT Own in apps", "firing", { alertname: "Own", namespace: "apps" }, 1],
   ])("has the title %s", (title, status, of, firing) => {

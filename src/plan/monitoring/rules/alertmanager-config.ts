@@ -60,8 +60,11 @@ export const watchdog = "Watchdog";
 // The user's receivers have lower-case names.
 const nullReceiver = "Nobody";
 
-/** Labels that notifications are grouped by. They include the severity, as PagerDuty and Slack show only one for the whole notification. */
-const groupBy = ["alertname", "severity", "namespace", "service"];
+/**
+ * Labels that notifications are grouped by. They include the severity, as PagerDuty and Slack show only one for the whole notification,
+ * and the cluster and the stack, as PagerDuty takes the same group of two Alertmanagers for one incident.
+ */
+const groupBy = ["alertname", "severity", "cluster", "stack", "namespace", "service"];
 /** Labels that identify the subject of an alert. */
 const subject = [
   ...["namespace", "service", "pod", "container", "node", "mountpoint", "device", "persistentvolumeclaim"],
