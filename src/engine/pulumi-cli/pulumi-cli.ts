@@ -236,8 +236,9 @@ async function findInventory(state: PulumiState, settings: PulumiSettings): Prom
   const kubectl = await openCluster(await settings.session(), access);
   const home = await homeIfReachable(kubectl, await settings.session(), undefined);
   const found = home && (await kubectl.get([inventoryIdentity(home.name)]).catch(() => undefined));
-  if (found !== undefined && found.length > 0)
-    settings.log("the direct engine changed the stack last: the state is refreshed from the cluster");
+  if (found === undefined || found.length === 0) return found;
+  await (await settings.session()).checkEngine?.(kubectl);
+  settings.log("the direct engine changed the stack last: the state is refreshed from the cluster");
   return found;
 }
 
