@@ -16,7 +16,7 @@ import { entryOf } from "../gitops/entries.ts";
 import type { Log } from "../output.ts";
 import type { Run } from "../run.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";
-import { type JobEnd, JobTimeoutError, waitForJob } from "../jobs/job-end.ts";
+import { JobTimeoutError, waitForJob } from "../jobs/job-end.ts";
 import { jobFromCronJob } from "../jobs/job-runs.ts";
 import { type BackupRun, nameOf, namespaceOf, runTask } from "./volume-backups.ts";
 
@@ -71,29 +71,15 @@ async function runFirstArchive(run: FirstBackupRun, log: Log): Promise<string[]>
   log("etcd: first backup with these settings");
   const job = jobFromCronJob(cronJob, { name: `${etcdJobNames.backup}-${Date.now().toString(36)}` }, (spec) => spec);
   await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(job) });
-  const end = await unlessRunning(waitForJob(kubectl, job, options), run, "etcd", log);
-  if (end === undefined) return [];
+  // A store whose packets are dropped shows only as a timeout.
+  const end = await waitForJob(kubectl, job, options).catch((error: unknown) => {
+    if (error instanceof JobTimeoutError) return { succeeded: false, lines: [error.message] };
+    throw error;
+  });
   if (!end.succeeded) return ["etcd:", ...end.lines.map((line) => `  ${line}`)];
   log(`etcd: ${end.lines.find((line) => line.startsWith("stored ")) ?? "backed up"}`);
   await markVerified(run, cronJob, proof);
   return [];
-}
-
-/** The end of a backup; undefined if it still runs after the timeout, as a large one does. */
-async function unlessRunning(
-  end: Promise<JobEnd>,
-  { options }: FirstBackupRun,
-  name: string,
-  log: Log,
-): Promise<JobEnd | undefined> {
-  return end.catch((error: unknown) => {
-    if (!(error instanceof JobTimeoutError && error.isRunning)) throw error;
-    const command = `npx quorum backup list${name === "etcd" ? " etcd" : ""} --stack ${options.stack}`;
-    log(
-      `${name}: the backup has not finished after ${options.timeoutSeconds} s, and keeps running; its result: ${command}`,
-    );
-    return undefined;
-  });
 }
 
 async function markVerified({ kubectl }: FirstBackupRun, { metadata }: KubeObject, proof: string): Promise<void> {
@@ -132,9 +118,15 @@ async function runFirstBackup(run: FirstBackupRun, each: VolumeBackupPlan, log: 
   const command = (args: string) => `npx quorum backup ${args} --stack ${options.stack}`;
   log(`${name}: first backup with these settings`);
   await warnOfRetainedVolumes(run, each, specOf(claim).storageClassName, log);
-  const end = await unlessRunning(runTask(run, each, { mode: "backup", isFirst: true }), run, name, log);
-  if (end === undefined) return [];
-  if (end.succeeded) {
+  const end = await runTask(run, each, { mode: "backup", isFirst: true }).catch((error: unknown) => {
+    if (error instanceof JobTimeoutError && error.isRunning) return undefined;
+    throw error;
+  });
+  if (end === undefined) {
+    log(
+      `${name}: the backup has not finished after ${options.timeoutSeconds} s, and keeps running; its result: ${command("list")}`,
+    );
+  } else if (end.succeeded) {
     log(`${name}: ${end.lines.at(-1)?.replace("volume-backup: ", "") ?? ""}`);
     await markVerified(run, cronJob, proof);
   } else if (end.exitCode === newVolumeExitCode) {

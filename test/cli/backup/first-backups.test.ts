@@ -24,7 +24,7 @@ const secret = (key: string): KubeObject => ({
 
 let cluster: FakeCluster;
 /** How the next Job ends, and its log. */
-let end: { condition: "Complete" | "Failed"; log: string };
+let end: { condition: "Complete" | "Failed" | "Running"; log: string };
 let jobs: number;
 let annotations: Record<string, string>;
 
@@ -39,8 +39,12 @@ async function verify(store = "bucket"): Promise<string[]> {
       const job = JSON.parse(String(options?.input)) as KubeObject;
       cluster.put({ ...job, status: { conditions: [{ type: end.condition, status: "True" }] } });
     }
-    if (args[1] === "pods") return JSON.stringify({ items: [{ kind: "Pod", metadata: { name: "pod" } }] });
+    if (args[1] === "pods")
+      return JSON.stringify({
+        items: [{ kind: "Pod", metadata: { name: "pod" }, spec: { containers: [] }, status: { phase: "Running" } }],
+      });
     const { items } = JSON.parse(await cluster.kubectl.call(args)) as { items: KubeObject[] };
+    if (!args.includes("--ignore-not-found")) return JSON.stringify({ items });
     return items.length === 0 ? "" : JSON.stringify(items.at(-1));
   };
   vi.resetModules();
@@ -50,7 +54,7 @@ async function verify(store = "bucket"): Promise<string[]> {
   const { verifyBackups } = await import("../../../src/cli/steps.ts");
   const lines: string[] = [];
   const log = (line: string) => void lines.push(line);
-  await verifyBackups({ stack: { config: () => config }, options: { timeoutSeconds: 5 }, log } as unknown as Run);
+  await verifyBackups({ stack: { config: () => config }, options: { timeoutSeconds: 0 }, log } as unknown as Run);
   vi.doUnmock("../../../src/cli/open-cluster.ts");
   return lines;
 }
@@ -80,6 +84,11 @@ describe("the first archive of etcd", () => {
       "the stack is deployed, but its backups do not work (see docs/runbooks/etcd-backup.md):\netcd:\n  etcd-backup: AccessDenied";
     await expect(verify()).rejects.toThrow(message);
     await expect(verify()).rejects.toThrow(message);
+  });
+
+  it("fails the deployment if the store does not respond in time", async () => {
+    end = { condition: "Running", log: "" };
+    await expect(verify()).rejects.toThrow(/backups do not work[^]*has not finished after 0 s/);
   });
 
   it("is not made while its CronJob is suspended", async () => {
