@@ -53,7 +53,8 @@ async function chooseFor(run: Run): Promise<StackEngine> {
 
 /** The run itself may repair the cluster, or else reports why it cannot be read. */
 function ignoreOutage(error: unknown): undefined {
-  if (!(error instanceof KubectlError || error instanceof NoResponseError)) throw error;
+  const reasons = [error, (error as Error).cause];
+  if (!reasons.some((reason) => reason instanceof KubectlError || reason instanceof NoResponseError)) throw error;
 }
 
 function claimFor({ stack, options }: Run): Parameters<typeof readEngineRecord>[1] {
