@@ -13,6 +13,7 @@ import { Proof, rulesOn, type Sources } from "../data/dashboards/proof.ts";
 import { PrometheusApi } from "../data/dashboards/prometheus-api.ts";
 import { ScratchPrometheus } from "../data/dashboards/scratch-prometheus.ts";
 import { namesIn, readSeries, seriesIn, withPodsOfToday } from "../data/dashboards/series-files.ts";
+import { seriesOf } from "../data/rules/other-programs.ts";
 import { runEtcdJobs } from "./support/etcd-jobs.ts";
 import { localDevConfig } from "./support/skipped-components.ts";
 import { appUrl, eventually, kubectl, prometheusUrl } from "./support/quorum.ts";
@@ -112,6 +113,15 @@ describe("each rule", () => {
         }),
       );
     expect(await problems(async (proof) => (await wrong(proof)).flat())).toEqual([]);
+  });
+
+  it("of a critical alert finds its metrics and labels in real scrapes, unless other-programs.ts lists their program", async () => {
+    const series = seriesOf("dev");
+    const missing = () =>
+      Promise.all(
+        series.map(async ({ alert, selector }) => ((await live.has(selector)) ? [] : [`${alert}: ${selector}`])),
+      );
+    expect(await problems(async () => (await missing()).flat())).toEqual([]);
   });
 });
 

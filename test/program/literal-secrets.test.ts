@@ -52,10 +52,10 @@ describe.each(["yy$$x$(Q)", "$$", "$(Q)", "a$$$b$", "$(open $$ $é", "$2b$10$abc
       secretSections: ["services", "jobs"],
       encrypted,
     });
-    const workloads = objectsOf(recording).filter(({ kind }) => /^(Deployment|CronJob)$/.test(kind)) as KubeObject[];
+    const workloads = objectsOf(recording).filter(({ kind }) => /^(Deployment|CronJob)$/.test(kind));
     const web = workloads.find(({ metadata }) => metadata.name === "web") as KubeObject;
     const specs = [
-      ...workloads.map((workload) => templateOf((specOf(workload)["jobTemplate"] ?? workload) as KubeObject).spec),
+      ...workloads.map((workload) => templateOf(specOf(workload)["jobTemplate"] ?? workload).spec),
       podSpecOf(oneOffPod(web, [], new Date())),
     ];
     const containers = specs.flatMap((spec) => [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])]);

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { runProcess } from "../../src/system/process.ts";
+import { seriesOf } from "../data/rules/other-programs.ts";
 import { commandsOf } from "../docs/commands.ts";
 import { connectionMatrix } from "../e2e/support/connection-matrix.ts";
 import { times } from "./support/pay-chain.ts";
@@ -112,6 +113,14 @@ describe("the mesh sample stack", () => {
     expect(Math.abs((seen["v0.3"] ?? 0) - 40)).toBeLessThan(25);
     expect(Math.abs((seen["v0.1"] ?? 0) - 180)).toBeLessThan(41);
     expect(await payments(20, { baggage: "tester=yes" })).toEqual({ "v0.3": 20 });
+  });
+
+  test("has every metric and label that critical alerts read from Istio", async () => {
+    const promtool = ["exec", "-n", "monitoring", "prometheus-0", "-c", "prometheus", "--", "promtool"];
+    for (const { selector } of seriesOf("istio")) {
+      const found = () => kubectl([...promtool, "query", "instant", "http://localhost:9090", `count(${selector})`]);
+      await expect.poll(found, { timeout: 60_000, interval: 5000, message: selector }).toContain("=>");
+    }
   });
 
   test("takes its canary's next step, based on the payments' metrics", async () => {

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
+import { seriesOf } from "../data/rules/other-programs.ts";
 import { existingHosts, stopHost } from "../../src/local/hosts.ts";
 import { binaryPath, runsPackaged } from "../../src/local/toolchain/index.ts";
 import { shellQuote } from "../../src/plan/util/index.ts";
@@ -105,6 +106,7 @@ describe.skipIf(runsPackaged())("Pulumi.prod.yaml on three new servers, by the g
         interval: 5000,
       })
       .toContain("svca-tls");
+    for (const { selector } of seriesOf("cert-manager")) expect(await query(selector), selector).toContain("svca-tls");
     await expect
       .poll(() => internet.notifications.join("\n"), { timeout: 180_000 })
       .toMatch(/^\/heartbeat .*Watchdog/m);

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { gatewayConfig, type GatewaySettings } from "../../../src/plan/monitoring/logs/gateway-config.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
+import { missingOnPage, seriesOf } from "../../data/rules/other-programs.ts";
 import { collector, RunningGateway } from "./running-gateway.ts";
 import { hangMillis } from "../../support/hang-timeout.ts";
 import { packageRoot } from "../../../src/system/paths.ts";
@@ -135,6 +136,8 @@ describe.skipIf(isMissing(collector))("the running gateway", () => {
       /^traces_span_metrics_calls_total\{.*namespace="apps".*service="shop".*span_kind="SPAN_KIND_SERVER",status_code="STATUS_CODE_ERROR"\} \d$/m,
     );
     expect(served).toContain("traces_span_metrics_duration_seconds_bucket");
+    // The rules read the route to omit health checks, which the gateway has done already.
+    expect(missingOnPage(seriesOf("gateway"), served, ["http_route"])).toEqual([]);
   });
 
   test("delivers a log line to Loki with its labels and its trace, and without its secrets", async () => {

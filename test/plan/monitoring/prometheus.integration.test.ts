@@ -12,7 +12,7 @@ import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { objectsOf, runProgram } from "../../support/run-program.ts";
 import { runnableSections } from "../../support/stack-sections.ts";
-import { allParts, needs } from "./scrape-needs.ts";
+import { allParts, needs, resources } from "./scrape-needs.ts";
 import { settings } from "./prometheus-settings.ts";
 import { PrometheusProcess } from "../../data/dashboards/prometheus-process.ts";
 import { hangMillis } from "../../support/hang-timeout.ts";
@@ -73,7 +73,11 @@ describe("Prometheus' configuration", () => {
 
 it.skipIf(isMissing(promtool))("Prometheus scrapes a service at a path with $", async () => {
   const path = "/m$1e/$$/${x}";
-  const inputs = needs({ services: { web: { type: "business", port: 80, scrape: true, scrapeAt: { path } } } });
+  const inputs = needs({
+    services: {
+      web: { kind: "Deployment", volumes: {}, type: "business", port: 80, scrape: true, scrapeAt: { path }, resources },
+    },
+  });
   const labels = {
     __meta_kubernetes_namespace: inputs.namespaces.apps,
     __meta_kubernetes_service_name: "web",

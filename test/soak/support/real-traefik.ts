@@ -55,6 +55,8 @@ function apiServer(lists: Readonly<Record<string, readonly Item[]>>): Promise<nu
 export interface Running {
   readonly httpPort: number;
   readonly httpsPort: number;
+  /** Port of its metrics. */
+  readonly adminPort: number;
 }
 
 /** Services behind a controller. */
@@ -66,12 +68,14 @@ interface Served {
   readonly ports?: Readonly<Record<string, readonly { readonly name?: unknown }[]>>;
   /** Objects that others create, keyed by the kind's plural name. */
   readonly others?: Readonly<Record<string, readonly Item[]>>;
+  /** Arguments in addition to those of its pod. */
+  readonly flags?: readonly string[];
 }
 
 /**
  * Starts the stack's Traefik with its pod's arguments, in front of the objects that the stack creates for its services.
  */
-export async function startTraefik({ services, pods, ports = {}, others = {} }: Served): Promise<Running> {
+export async function startTraefik({ services, pods, ports = {}, others = {}, flags = [] }: Served): Promise<Running> {
   const expose = { httpPort: await freePort(), httpsPort: await freePort() };
   const gatewayApi = Object.values(services).some(({ ingress }) => ingress?.api === "HTTPRoute");
   const created = await record(() => {
@@ -93,7 +97,7 @@ export async function startTraefik({ services, pods, ports = {}, others = {} }: 
     ingresses: [...items(":Ingress"), ...(others["ingresses"] ?? [])],
     gatewayclasses: items(":GatewayClass"),
     gateways: items(":Gateway").filter(({ kind }) => kind === "Gateway"),
-    httproutes: items(":HTTPRoute"),
+    httproutes: [...items(":HTTPRoute"), ...(others["httproutes"] ?? [])],
     services: [
       // Its own Service, whose address it writes into the status of the objects that it serves.
       {
@@ -105,28 +109,37 @@ export async function startTraefik({ services, pods, ports = {}, others = {} }: 
         spec: { clusterIP: "192.0.2.1", ports: ports[name] ?? [{ name: "http", port: 80, protocol: "TCP" }] },
       })),
     ],
-    endpointslices: names.flatMap((name) =>
-      (pods[name] ?? []).map((port, index) => ({
+    endpointslices: names.flatMap((name) => {
+      const slice = (index: number) => ({
         metadata: { name: `${name}-${index}`, namespace, labels: { "kubernetes.io/service-name": name } },
         addressType: "IPv4",
+      });
+      const ofPods = (pods[name] ?? []).map((port, index) => ({
+        ...slice(index),
         endpoints: [{ addresses: [`127.0.0.${index + 1}`], conditions: { ready: true } }],
         ports: [{ name: ports[name]?.[0]?.name ?? "http", port, protocol: "TCP" }],
-      })),
-    ),
+      }));
+      // As in a cluster, a Service without pods has an empty one.
+      return ofPods.length > 0 ? ofPods : [slice(0)];
+    }),
   });
   const { spec } = created.get("controller-deployment").inputs as {
     readonly spec: { readonly template: { readonly spec: { readonly containers: { readonly args: string[] }[] } } };
   };
-  // As in its pod, but only on loopback, and without the health check port, which might be in use here.
+  const adminPort = await freePort();
+  // As in its pod, but only on loopback, and with another health check port, as its own might be in use here.
   const args = (spec.template.spec.containers[0]?.args ?? [])
-    .filter((arg) => !/^--(entryPoints\.traefik|ping|metrics)/.test(arg))
+    .map((arg) => arg.replace(/(?<=^--entryPoints\.traefik\.address=:)\d+/, String(adminPort)))
     .map((arg) => arg.replace("address=:", "address=127.0.0.1:"));
   const providers = ["kubernetesIngressNGINX", ...(gatewayApi ? ["kubernetesGateway"] : [])];
   const endpoints = providers.map((provider) => `--providers.${provider}.endpoint=http://127.0.0.1:${api}`);
   started.push(
-    spawn(traefik, [...args, ...endpoints], { stdio: "ignore", env: { KUBE_FEATURE_WatchListClient: "false" } }),
+    spawn(traefik, [...args, ...endpoints, ...flags], {
+      stdio: "ignore",
+      env: { KUBE_FEATURE_WatchListClient: "false" },
+    }),
   );
-  return expose;
+  return { ...expose, adminPort };
 }
 
 /** An HTTP response. */
