@@ -124,6 +124,10 @@ function traefikArgs(
     `--entryPoints.traefik.address=:${adminPort}`,
     "--ping=true",
     "--metrics.prometheus=true",
+    // Only routers count the requests for a service without ready pods.
+    "--metrics.prometheus.addRoutersLabels=true",
+    // With Traefik's own bounds, 0.3 and 1.2, a latency of 0.4 s would count as more than the second of ServiceSlow.
+    "--metrics.prometheus.buckets=0.1,0.3,1,2.5,5",
     ...entryPoint("web", expose.httpPort),
     ...entryPoint("websecure", expose.httpsPort),
     `${ingress}=true`,

@@ -59,9 +59,15 @@ describe("the workloads that alerts cover", () => {
       ["quorum:workload_info", "apps", "Deployment", "shop", "shop"],
       ["quorum:workload_info", "apps", "Deployment", "shop.v2", "shop.v2"],
       ["quorum:workload_info", "apps", "Deployment", "wordpress", "wordpress"],
+      ["quorum:ingress_backend_info", "apps-shop-shop-8000@kubernetesingressnginx", "apps", "shop"],
       ["quorum:ingress_backend_info", "apps-shop-8000@kubernetes", "apps", "shop"],
+      ["quorum:ingress_backend_info", "apps-shop-next-shop-8000@kubernetesingressnginx", "apps", "shop"],
+      ["quorum:ingress_backend_info", "apps-shop-v2-0@kubernetesgateway", "apps", "shop.v2"],
       ["quorum:ingress_backend_info", "apps-shop-v2-http-8000@kubernetesgateway", "apps", "shop.v2"],
+      ["quorum:ingress_backend_info", "httproute-apps-shop-v2-0@kubernetesgateway", "apps", "shop.v2"],
+      ["quorum:ingress_backend_info", "apps-blog-blog-http-http@kubernetesingressnginx", "apps", "wordpress"],
       ["quorum:ingress_backend_info", "apps-blog-http-http@kubernetes", "apps", "wordpress"],
+      ["quorum:ingress_backend_info", "apps-blog-elsewhere-80@kubernetesingressnginx", "apps", "elsewhere"],
       ["quorum:ingress_backend_info", "apps-elsewhere-80@kubernetes", "apps", "elsewhere"],
     ]);
   });
@@ -75,7 +81,10 @@ describe("the workloads that alerts cover", () => {
       ["severity,namespace,service", "critical;apps;shop"],
       ["severity,namespace,service", "critical;apps;wordpress"],
       ["severity,namespace,cronjob", "critical;apps;clean"],
+      ["severity,service", "critical;apps-shop-shop-8000@kubernetesingressnginx"],
       ["severity,service", "critical;apps-shop-8000@kubernetes"],
+      ["severity,service", "critical;apps-shop-next-shop-8000@kubernetesingressnginx"],
+      ["severity,service", "critical;apps-blog-blog-http-http@kubernetesingressnginx"],
       ["severity,service", "critical;apps-blog-http-http@kubernetes"],
     ]);
   });

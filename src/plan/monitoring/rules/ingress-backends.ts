@@ -28,12 +28,32 @@ export interface RoutedStack {
   readonly additions?: ManifestSources | undefined;
 }
 
+const [nginxProvider, gatewayProvider] = ["kubernetesingressnginx", "kubernetesgateway"];
+
+/** An Ingress or an HTTPRoute. */
+interface Route {
+  readonly kind: "Ingress" | "HTTPRoute";
+  readonly namespace: string;
+  readonly name: string;
+  /** The Services of each rule. */
+  readonly rules: readonly (readonly { readonly name: string; readonly port?: number | string | undefined }[])[];
+  /** The Service of an Ingress' requests that match no rule. */
+  readonly defaultBackend?: string | undefined;
+}
+
 export function ingressBackends({ namespaces, services, additions = {} }: RoutedStack): IngressBackend[] {
-  const own = Object.entries(services).flatMap(([service, item]): IngressBackend[] => {
+  const own = Object.entries(services).flatMap(([name, item]): IngressBackend[] => {
     if (item.ingress === undefined) return [];
-    const namespace = namespaces[namespaceRoleOf(item)];
-    const backend = backendName(item.ingress.api, namespace, service, servicePortOf(item));
-    return [{ backend, namespace, service }];
+    const { api: kind } = item.ingress;
+    const route = {
+      kind,
+      namespace: namespaces[namespaceRoleOf(item)],
+      rules: [[{ name, port: servicePortOf(item) }]],
+    };
+    // With `ingress.migrateFrom`, Traefik serves a copy of the Ingress.
+    return [name, ...(kind === "Ingress" ? [`${name}.next`] : [])].flatMap((object) =>
+      backendsOf({ ...route, name: object }),
+    );
   });
   const all = [...own, ...Object.values(additions).flatMap(manifestBackends)];
   // Several Ingresses may route to one Service.
@@ -41,14 +61,38 @@ export function ingressBackends({ namespaces, services, additions = {} }: Routed
 }
 
 /**
- * The name of a backend in Traefik's metrics.
+ * The names of a route's Services in Traefik's metrics, for each provider that can serve it: the stack's Traefik reads Ingresses as
+ * ingress-nginx does, and an existing one usually does not. data/rules/services.yaml removes the listener and the hash from the names of
+ * an HTTPRoute.
  *
- * @see https://github.com/traefik/traefik/blob/v3.6.0/pkg/provider/kubernetes/ingress/kubernetes.go
+ * @see https://github.com/traefik/traefik/tree/v3.7.13/pkg/provider/kubernetes
  */
-function backendName(api: "Ingress" | "HTTPRoute", namespace: string, service: string, port: number | string): string {
-  const parts = [namespace, service, ...(api === "HTTPRoute" ? ["http"] : []), port];
-  const provider = api === "HTTPRoute" ? "kubernetesgateway" : "kubernetes";
-  return `${parts.join("-").replace(/[^a-z0-9]+/gi, "-")}@${provider}`;
+function backendsOf({ kind, namespace, name: route, rules, defaultBackend }: Route): IngressBackend[] {
+  const named = (service: string, provider: string, ...parts: readonly (string | number)[]): IngressBackend => ({
+    backend: `${parts.join("-").replace(/[^a-z0-9]+/gi, "-")}@${provider}`,
+    namespace,
+    service,
+  });
+  const ofRules = rules.flatMap((services, rule) =>
+    services.flatMap(({ name, port }, index): IngressBackend[] => {
+      if (typeof name !== "string" || port === undefined) return [];
+      if (kind === "Ingress")
+        return [
+          named(name, nginxProvider, namespace, route, name, port),
+          named(name, "kubernetes", namespace, name, port),
+        ];
+      return [
+        named(name, gatewayProvider, namespace, name, index),
+        // Traefik before 3.7.6 has this name instead.
+        named(name, gatewayProvider, namespace, name, "http", port),
+        // The errors of a rule's router belong to a Service only if it has no other.
+        ...(services.length === 1 ? [named(name, gatewayProvider, "httproute", namespace, route, rule)] : []),
+      ];
+    }),
+  );
+  return defaultBackend === undefined
+    ? ofRules
+    : [...ofRules, named(defaultBackend, nginxProvider, namespace, route, "default-backend")];
 }
 
 function manifestBackends(source: ManifestSource): IngressBackend[] {
@@ -56,18 +100,18 @@ function manifestBackends(source: ManifestSource): IngressBackend[] {
   return objects.flatMap((object): IngressBackend[] => {
     const { kind, metadata } = object;
     if (kind !== "Ingress" && kind !== "HTTPRoute") return [];
-    const { namespace = source.namespace } = metadata;
-    return ruleBackends(object).flatMap(({ name, port }) =>
-      typeof name !== "string" || port === undefined
-        ? []
-        : [
-            {
-              backend: backendName(kind, namespace, name, port),
-              namespace,
-              service: workloadOf(name, namespace, objects),
-            },
-          ],
-    );
+    const { name, namespace = source.namespace } = metadata;
+    const { rules = [], defaultBackend } = (object["spec"] ?? {}) as {
+      readonly rules?: readonly unknown[];
+      readonly defaultBackend?: { readonly service?: { readonly name: string } };
+    };
+    return backendsOf({
+      kind,
+      namespace,
+      name,
+      rules: rules.map((rule) => ruleBackends({ ...object, spec: { rules: [rule] } })),
+      defaultBackend: defaultBackend?.service?.name,
+    }).map((backend) => ({ ...backend, service: workloadOf(backend.service, namespace, objects) }));
   });
 }
 

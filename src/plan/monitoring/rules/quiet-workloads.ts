@@ -14,7 +14,7 @@ export function quietRelabelling(
     ...quiet.map(({ kind, namespace, name, service }) =>
       kind === "CronJob" ? { namespace, cronjob: name } : { namespace, service },
     ),
-    // Alerts of the ingress controller only identify the backend.
+    // The user's own alerts on Traefik's metrics only identify the backend.
     ...backends.filter(isQuiet).map(({ backend: service }) => ({ service })),
   ];
   const found = subjects.map((subject): Relabelling => ({

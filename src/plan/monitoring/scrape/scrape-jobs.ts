@@ -21,7 +21,7 @@ import { clusterJobs, type ClusterInputs } from "./cluster-jobs.ts";
 import { steadyInterval } from "./intervals.ts";
 import { declaredPorts, meshJobs, meshTls, securePods } from "./mesh-jobs.ts";
 import { type OwnTarget, ownTargetJobs } from "./own-targets.ts";
-import { labelled, podJob, podLabels, type Relabelling, type ScrapeJob } from "./scrape-job.ts";
+import { dropMetrics, labelled, podJob, podLabels, type Relabelling, type ScrapeJob } from "./scrape-job.ts";
 
 /** Settings of a stack that determine what is scraped. */
 export interface ScrapeInputs extends Slice<StackKeys, "platform" | "namespaces.*" | "ingress.controller"> {
@@ -117,6 +117,9 @@ const noLinkAddresses: Relabelling = {
   source_labels: ["__name__", "scope"],
   regex: "node_network_address_info;link-local",
 };
+/** The other metrics of Traefik's routers repeat those of its services. */
+const onlyRouterCounts = dropMetrics(["traefik_router_(request_duration_.+|.+_(bytes|tls)_total)"]);
+
 function partJobs(inputs: ScrapeInputs): ScrapeJob[] {
   const { monitoring, namespaces } = inputs;
   const own = scrapedParts(monitoring).map(({ name, job, party, port, path, plain }) =>
@@ -129,7 +132,10 @@ function partJobs(inputs: ScrapeInputs): ScrapeJob[] {
   );
   const others = Object.values<PlatformRow>(platformParts)
     .filter(({ scraped, enabledWhen }) => scraped && enabledWhen(inputs))
-    .map(({ pods: { app, place }, port }) => podJob(app, namespaces[place], { app }, port));
+    .map(({ pods: { app, place }, port }) => ({
+      ...podJob(app, namespaces[place], { app }, port),
+      ...(app === platformParts.traefik.pods.app && { metric_relabel_configs: [onlyRouterCounts] }),
+    }));
   return [...own, ...others];
 }
 
