@@ -145,12 +145,14 @@ groups:
             {{ $value | humanizePercentage }} of the memory of {{ $labels.node }} is in use. When it is full, the
             kubelet evicts pods, or the kernel kills processes.
           runbook_url: docs/runbooks/node-pressure.md
-      # The kubelet evicts pods when 85 % of the disk with the images is used, so that is when a disk is full.
+      # The kubelet evicts pods when 85 % of the disk with the images is used, so that is when a disk is full. One that grows by less
+      # than 5 % of its size is left to NodeFilesystemAlmostFull, whose threshold can be changed.
       - alert: NodeFilesystemFillingUp
         expr: |
           max by (node, mountpoint, device) (
             predict_linear(node_filesystem_avail_bytes{job="node-exporter"}[6h], 24 * 3600)
               < 0.15 * node_filesystem_size_bytes{job="node-exporter"}
+              < node_filesystem_avail_bytes{job="node-exporter"} - 0.05 * node_filesystem_size_bytes{job="node-exporter"}
           )
             and on (node, mountpoint, device)
           node:filesystem_used:ratio > 0.7
@@ -173,6 +175,7 @@ groups:
           max by (node, mountpoint, device) (
             predict_linear(node_filesystem_avail_bytes{job="node-exporter"}[30m], 2 * 3600)
               < 0.15 * node_filesystem_size_bytes{job="node-exporter"}
+              < node_filesystem_avail_bytes{job="node-exporter"} - 0.05 * node_filesystem_size_bytes{job="node-exporter"}
           )
             and on (node, mountpoint, device)
           node:filesystem_used:ratio > 0.7
