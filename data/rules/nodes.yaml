@@ -37,12 +37,12 @@ groups:
         expr: |
           1 - max by (node, mountpoint, device) (node_filesystem_avail_bytes{job="node-exporter"})
             / max by (node, mountpoint, device) (node_filesystem_size_bytes{job="node-exporter"} > 0)
-      # Writable file systems, except those below a level that is normal in this cluster.
-      - record: node:filesystem_watched:info
+      # Whether a file system is writable, and above any level that is normal in this cluster.
+      - record: node:filesystem_watched:bool
         expr: |
-          group by (node, mountpoint, device) (node_filesystem_readonly{job="node-exporter"} == 0)
-            unless on (node, mountpoint, device)
-          node:filesystem_used:ratio <= scalar(quorum:disk_tolerated_ratio)
+          0 * (node:filesystem_used:ratio <= scalar(quorum:disk_tolerated_ratio))
+            or
+          min by (node, mountpoint, device) (node_filesystem_readonly{job="node-exporter"} == bool 0)
       - record: node:filesystem_inodes_used:ratio
         expr: |
           1 - max by (node, mountpoint, device) (node_filesystem_files_free{job="node-exporter"})
@@ -157,7 +157,7 @@ groups:
             and on (node, mountpoint, device)
           node:filesystem_used:ratio > 0.7
             and on (node, mountpoint, device)
-          node:filesystem_watched:info
+          node:filesystem_watched:bool == 1
         for: 10m
         keep_firing_for: 5m
         labels:
@@ -180,7 +180,7 @@ groups:
             and on (node, mountpoint, device)
           node:filesystem_used:ratio > 0.7
             and on (node, mountpoint, device)
-          node:filesystem_watched:info
+          node:filesystem_watched:bool == 1
         for: 5m
         keep_firing_for: 5m
         labels:
@@ -197,7 +197,7 @@ groups:
         expr: |
           node:filesystem_used:ratio > 0.8
             and on (node, mountpoint, device)
-          node:filesystem_watched:info
+          node:filesystem_watched:bool == 1
         for: 1m
         keep_firing_for: 5m
         labels:
@@ -214,7 +214,7 @@ groups:
         expr: |
           node:filesystem_used:ratio > 0.75
             and on (node, mountpoint, device)
-          node:filesystem_watched:info
+          node:filesystem_watched:bool == 1
         for: 30m
         keep_firing_for: 5m
         labels:
