@@ -24,9 +24,7 @@ export function plainSecrets({ raw, secretSections, encrypted }: StoredConfig): 
 /** Whether a string at a path in the sections is a secret, by its key or its format. */
 export function isSecretText(path: ValuePath, text: string): boolean {
   // A reference to another variable discloses nothing.
-  if (/^(\$\([A-Za-z_][\w.-]*\))*$/.test(text)) return false;
+  if (text === "" || text.includes("$(")) return false;
   if (isSecretItself(path)) return true;
-  // The text around a reference, such as `Bearer $(TOKEN)`, is rarely a secret.
-  const isNamed = secretName.test(path.at(-1) ?? "") && !/\$\([A-Z_][A-Z0-9_]*\)/.test(text);
-  return others.test(path.join(".")) && (isNamed || secretIn(text) !== undefined);
+  return others.test(path.join(".")) && (secretIn(text) !== undefined || secretName.test(path.at(-1) ?? ""));
 }
