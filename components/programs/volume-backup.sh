@@ -263,8 +263,8 @@ is_readable() {
 save_before_restore() {
   say "backing up the current content as before-restore"
   id=
-  kinds=before-restore
-  [ ! -e "$marker" ] || kinds=before-restore,resumed
+  kinds="before-restore"
+  [ ! -e "$marker" ] || kinds="before-restore,resumed"
   { save_secrets && back_up_files "$kinds"; } || fail @untouched@ "the current content could not be backed up, so nothing is replaced"
   is_readable "$(saved_id)" "$secrets" || {
     locking forget --quiet "$(saved_id)" || true

@@ -28,8 +28,7 @@ export async function backup(argv: string[]): Promise<number> {
   if (target === "etcd") {
     if (verb === "check" || verb === "restore") throw new Error(`backup ${verb} does not support etcd; ${etcdUsage}`);
     if (from !== undefined) return drillLocally(resolveUserPath(from), key);
-    if (key !== undefined)
-      throw new Error("--key needs --from ARCHIVE, as the drill in the cluster uses no key of yours");
+    if (key !== undefined) throw new Error("--key needs --from ARCHIVE, as only a drill on this machine uses your key");
     const run = { ...(await openOwnStack(createRun(options).stack)), options };
     if (verb === "list") return listArchives(run);
     if (verb === "fetch") return fetchArchive(run, rest[0], to);

@@ -4,7 +4,14 @@ export { backupNotes } from "./backup-notes.ts";
 export { stackBackups } from "./claim-backups.ts";
 export { claimUsers, isServing } from "./claim-users.ts";
 export { customWorkloads } from "./custom-workloads.ts";
-export { type DataChange, dataChanges, type DataRules, replacedWorkloads, usedClaims, volumeNameOf } from "./data-changes.ts";
+export {
+  type DataChange,
+  dataChanges,
+  type DataRules,
+  replacedWorkloads,
+  usedClaims,
+  volumeNameOf,
+} from "./data-changes.ts";
 export {
   replicasAnnotation,
   unfinishedAnnotation,
