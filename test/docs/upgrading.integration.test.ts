@@ -12,13 +12,14 @@ import { checkOutRelease } from "../soak/support/first-release.ts";
 
 const page = readFileSync(join(packageRoot, "docs/upgrading.md"), "utf8");
 
-/** The page's sections by release, the latest first. */
-const sections = page.split(/^## /m).flatMap((text) => {
+/** The page's sections, the latest release first. Only those of a fork name a commit. */
+const allSections = page.split(/^## /m).map((text) => {
   const release = /^From .*`(\w+)`/.exec(text)?.[1];
   const [paragraph = ""] = /^\*\*Restarts:\*\*[^]*?\n\n/m.exec(text) ?? [];
   const restarts = [...paragraph.matchAll(/`([\w-]+)`/g)].map(([, name = ""]) => name);
-  return release === undefined ? [] : [{ release, restarts }];
+  return { release: release ?? "", restarts };
 });
+const sections = allSections.filter(({ release }) => release !== "");
 
 const stackFiles = { dev: "Pulumi.dev.yaml", prod: "Pulumi.prod.yaml", everything: "test/fixtures/everything.yaml" };
 
@@ -68,7 +69,7 @@ it.each(sections)("lists exactly the pod templates that have changed since $rele
       if (existsSync(file)) for (const name of await restartsOf(checkout, stack, file)) changed.add(name);
     }
     // Readers also follow the sections above their own.
-    const above = sections.slice(0, sections.indexOf(section)).flatMap(({ restarts }) => restarts);
+    const above = allSections.slice(0, allSections.indexOf(section)).flatMap(({ restarts }) => restarts);
     expect(section.restarts.toSorted()).toEqual([...changed].filter((name) => !above.includes(name)).sort());
   }),
 );
