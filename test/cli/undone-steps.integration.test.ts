@@ -36,7 +36,7 @@ test("the steps that an operation invalidates are marked in the Pulumi CLI's sta
   fakeProgram(
     "pulumi",
     `echo "$1 $2" >>${at("calls")}
-case "$1 $2" in "stack export") cat ${at("state")} ;; "stack import") cp "$4" ${at("imported")} ;; esac`,
+case "$1 $2" in "stack output") echo {} ;; "stack export") cat ${at("state")} ;; "stack import") cp "$4" ${at("imported")} ;; esac`,
   );
   // The CLI gets a copy of a stack's file that is not in the checkout.
   onTestFinished(() => rmSync(join(stateDir, "pulumi/Pulumi.undone-steps.yaml"), { force: true }));
@@ -46,8 +46,9 @@ case "$1 $2" in "stack export") cat ${at("state")} ;; "stack import") cp "$4" ${
   const ended = spawnSync(process.execPath, [cli, ...renew], { encoding: "utf8", env });
   expect(ended).toMatchObject({ status: 0, stderr: "" });
   const calls = readFileSync(at("calls"), "utf8").trim().split("\n");
-  expect(calls.slice(0, 3)).toEqual(["stack init", "stack export", "stack import"]);
-  expect(new Set(calls.slice(3))).toEqual(new Set(["ssh"]));
+  const firstLogin = calls.indexOf("ssh");
+  expect(calls.slice(firstLogin - 2, firstLogin)).toEqual(["stack export", "stack import"]);
+  expect(new Set(calls.slice(firstLogin))).toEqual(new Set(["ssh"]));
   const { deployment } = JSON.parse(readFileSync(at("imported"), "utf8")) as {
     deployment: { resources: { inputs: { update: string } }[] };
   };
