@@ -1,5 +1,5 @@
 import type { ChartObject } from "../objects/index.ts";
-import { attempt, listOf, mapOf, mapValues, valueAt } from "../util/index.ts";
+import { attempt, listOf, mapOf, mapValues, parseJson, valueAt } from "../util/index.ts";
 
 /** Annotation of a workload that a restore or a fill has stopped: how many pods it had. */
 export const replicasAnnotation = "quorum.dev/replicas-before-restore";
@@ -18,7 +18,7 @@ export function unfinishedClaims(workload: ChartObject): UnfinishedClaims | unde
   const annotations = mapOf(workload.metadata["annotations"]);
   // Earlier releases left the annotation on a workload that `up` started again.
   if (annotations[replicasAnnotation] === undefined || valueAt(workload, ["spec", "replicas"]) !== 0) return undefined;
-  const claims = attempt((): unknown => JSON.parse(String(annotations[unfinishedAnnotation])));
+  const claims = attempt(() => parseJson(String(annotations[unfinishedAnnotation]), unfinishedAnnotation));
   return mapValues(mapOf(claims), (args) => listOf(args).map(String));
 }
 
