@@ -1,8 +1,10 @@
+import { spawn } from "node:child_process";
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ensureImages } from "../../src/local/local-images.ts";
-import { killAtOutput } from "../e2e/support/kill-command.ts";
+import { projectRoot } from "../../src/system/paths.ts";
 import { OwnStack } from "../e2e/support/own-stack.ts";
 import { eventually, kubectl, pods, quorum, refusal, succeed } from "../e2e/support/quorum.ts";
 import { type ResticServer, startResticServer } from "../e2e/support/restic-server.ts";
@@ -14,8 +16,8 @@ let sections: Record<string, unknown>;
 
 beforeAll(async () => {
   await ensureImages(["restic", "busybox"], console.log);
-  // The limit makes a restore last.
-  server = await startResticServer(18_021, "--bwlimit", "2M");
+  // The limit makes a restore last. Without its cache, the server sees the files that the tests delete.
+  server = await startResticServer(18_021, "--bwlimit", "2M", "--cache-objects=false");
   sections = {
     images: { ...stack.images, builds: {}, digests: "allowed" },
     services: {
@@ -23,6 +25,7 @@ beforeAll(async () => {
         image: "busybox",
         command: ["sh", "-c", "trap exit TERM; busybox httpd -f -p 8080 & wait"],
         port: 8080,
+        gracePeriodSeconds: 10,
         resources: { cpuMillis: 10 },
         secrets: { generated: { KEY: "app/password" } },
         volumes: { data: volume("/data"), notes: volume("/notes") },
@@ -65,24 +68,20 @@ it("a restore that was killed keeps its service stopped, until it is finished", 
   const before = await checksum();
   const restore = "backup restore store/data --overwrite --yes";
   await inStore("rm /data/large");
-  expect(await killAtOutput(typed(restore), /stopped deployment store/, 5000)).toBe(true);
+  const command = spawn("node", [join(projectRoot, "src/cli/launch.js"), ...typed(restore)], { cwd: projectRoot });
+  const output = text(command.stdout);
   const job = ["job/restore-store-data", "-n", stack.apps];
-  await eventually(
-    "the copy",
-    120,
-    async () => (await kubectl(["logs", ...job])).includes("restoring snapshot") || undefined,
-  );
+  const isCopying = async () => (await kubectl(["logs", ...job])).includes("restoring snapshot") || undefined;
+  await eventually("the copy", 120, isCopying).finally(() => command.kill("SIGINT"));
+  expect(await output).toContain("the restore is unfinished, so the service stays stopped");
   await kubectl(["delete", "pod", "-n", stack.apps, "-l", "job-name=restore-store-data", "--grace-period=1"]);
   await kubectl(["wait", ...job, "--for=condition=Failed", "--timeout=60s"]);
 
   const status = await quorum(typed("status"));
   expect(status.stdout).toContain(`to finish it, run npx quorum ${restore} --stack faults`);
   expect(status.code).toBe(1);
-  // The restore of the service's other volume also takes over the Lease of the killed command.
-  const notes = await eventually("the Lease", 120, async () => {
-    const ended = await quorum(typed("backup restore store/notes --overwrite --yes"));
-    return ended.stdout.includes("store/notes: restored") ? ended : undefined;
-  });
+  const notes = await quorum(typed("backup restore store/notes --overwrite --yes"));
+  expect(notes.stdout).toContain("store/notes: restored");
   expect(notes).toMatchObject({ code: 1, stdout: expect.stringContaining("deployment store stays stopped") as string });
   expect(refusal(await stack.tryUp(sections))).toContain("is stopped by an unfinished restore");
   expect(refusal(await quorum(typed("down")))).toContain("is stopped by an unfinished restore");
@@ -110,12 +109,12 @@ it("a restore from a damaged repository leaves the service on its data", async (
 
 it("the scheduled backup fails once after its repository was deleted", async () => {
   rmSync(repository(), { recursive: true });
-  for (const [name, condition] of [
-    ["first", "Failed"],
-    ["second", "Complete"],
-  ] as const) {
+  const scheduled = async (name: string) => {
     await kubectl(["create", "job", name, "--from=cronjob/backup-store-data", "-n", stack.apps]);
-    await kubectl(["wait", `job/${name}`, "-n", stack.apps, `--for=condition=${condition}`, "--timeout=180s"]);
-  }
-  expect(await kubectl(["logs", "job/first", "-n", stack.apps])).toContain("the earlier backups are lost");
+    const status = ["get", `job/${name}`, "-n", stack.apps, "-o", "jsonpath={.status.conditions[*].type}"];
+    const end = await eventually("its end", 180, async () => /Complete|Failed/.exec(await kubectl(status))?.[0]);
+    return `${end}: ${await kubectl(["logs", `job/${name}`, "-n", stack.apps])}`;
+  };
+  expect(await scheduled("first")).toMatch(/^Failed: .*the earlier backups are lost/s);
+  expect(await scheduled("second")).toMatch(/^Complete: .*saved the files/s);
 });
