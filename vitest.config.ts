@@ -6,8 +6,8 @@ const storyFiles = (...names: string[]) => names.map((name) => `test/e2e/${name}
 /** End-to-end tests of stack dev's services, from a user's perspective. They restart pods, but do not change the stack. */
 const appStories = storyFiles("start", "jobs", "app");
 /** Tests with additional stacks, which would take CPU from the tests that measure an app under load. */
-const stackStories = storyFiles("manifests", "builds", "handover", "database-recovery", "install");
-const changeStories = [...stackStories, ...storyFiles("prometheus", "change", "dev", "faults", "down")];
+const stackStories = storyFiles("builds", "handover", "database-recovery");
+const changeStories = [...stackStories, ...storyFiles("prometheus", "change", "faults", "dev", "down")];
 /** Removes all hosts on the machine, regardless of their owner, and the directory of the checkout's services. */
 const lastStory = storyFiles("reset");
 /** Tests of stack dev's components that must run in this order. */
@@ -100,15 +100,6 @@ export default defineConfig({
       },
       { test: { name: "changes", include: changeStories, ...onCluster } },
       { test: { name: "end", include: lastStory, ...onCluster } },
-      // Tests with their own clusters on additional hosts.
-      {
-        test: {
-          name: "hosts",
-          include: ["test/e2e/hosts/*.test.ts"],
-          ...onCluster,
-          hookTimeout: 600_000,
-        },
-      },
       {
         test: {
           name: "soak",

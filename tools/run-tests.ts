@@ -164,10 +164,7 @@ function slowest(taken: readonly Taken[]): string {
 
 /** The vitest projects of one way to run the tests. */
 interface Suite {
-  /**
-   * They run one at a time: on two cores a second cluster starves the pods of the first, and a browser aborts its requests when a
-   * new host adds a network interface.
-   */
+  /** They run one at a time, as they share the cluster of stack dev. */
   readonly onClusters: readonly string[];
   /** They use the time in which the others wait. */
   readonly withoutCluster: readonly string[];
@@ -175,7 +172,7 @@ interface Suite {
   readonly last?: string;
 }
 
-const stories = { onClusters: ["apps", "parts", "changes", "hosts"], last: "end" };
+const stories = { onClusters: ["apps", "parts", "changes"], last: "end" };
 
 const suites: Readonly<Record<string, Suite>> = {
   unit: { onClusters: [], withoutCluster: ["unit"] },

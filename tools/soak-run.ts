@@ -29,7 +29,7 @@ export function readResults(path: string): SoakResults {
 export const withoutDev = new Set(
   [
     ...["certificates", "earlier-release", "host-life", "host-loss-replace-renew", "kills-of-host-steps", "layouts"],
-    ...["one-and-two-hosts-lost", "recover", "recover-one", "resize", "resize-etcd", "upgrade", "year"],
+    ...["one-and-two-hosts-lost", "recover", "recover-one", "resize", "resize-etcd", "three-hosts", "upgrade", "year"],
   ].map((name) => `test/soak/${name}.test.ts`),
 );
 

@@ -6,9 +6,9 @@ import { Repository } from "../../src/oci/repository.ts";
 import { stateDir } from "../../src/system/paths.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
 import { OwnStack } from "./support/own-stack.ts";
-import { kubectl } from "./support/quorum.ts";
+import { kubectl, succeed } from "./support/quorum.ts";
 
-it("an image is built with a secret, which is in no layer, log or output, and its job runs", async () => {
+it("an image is built with a secret, which is in no layer, log or output, and its job runs in a second stack too", async () => {
   const secret = `token-${Date.now()}`;
   vi.stubEnv("PRIVATE_TOKEN", secret);
   const context = temporaryDirectory();
@@ -20,18 +20,24 @@ it("an image is built with a secret, which is in no layer, log or output, and it
       `RUN --mount=type=secret,id=token,required=true echo "${Math.random()} uses $(cat /run/secrets/token)" && wc -c </run/secrets/token >/length`,
     ].join("\n"),
   );
-  const stack = new OwnStack("builds");
+  const [stack, promoted] = [new OwnStack("builds"), new OwnStack("promoted")];
   onTestFinished(async () => {
     vi.unstubAllEnvs();
-    await stack.down();
+    await Promise.all([stack.down(), promoted.down()]);
   });
   const build = { context, network: "host", secrets: { token: { environment: "PRIVATE_TOKEN" } } };
-  const { stdout, stderr } = await stack.up({
+  const sections = {
     images: { ...stack.images, builds: { private: build } },
     jobs: { length: { image: "private", command: ["cat", "/length"] } },
-  });
-  const logged = await kubectl(["logs", "-n", stack.apps, "-l", "quorum.dev/job=length"]);
-  expect(Number(logged)).toBe(secret.length);
+  };
+  const { stdout, stderr } = await stack.up(sections);
+  const outputs = join(temporaryDirectory(), "outputs.json");
+  writeFileSync(outputs, (await succeed(["output", "--json", ...stack.flags(sections)])).stdout);
+  // A second build would fail.
+  writeFileSync(join(context, "Dockerfile"), "FROM localhost:5000/library/busybox:1.37.0\nRUN false\n");
+  await promoted.up(sections, "--images-from", outputs);
+  for (const { apps } of [stack, promoted])
+    expect(Number(await kubectl(["logs", "-n", apps, "-l", "quorum.dev/job=length"]))).toBe(secret.length);
 
   const log = readFileSync(join(stateDir, "logs", "image-private-image.log"), "utf8");
   expect(log).toContain("uses [secret]");

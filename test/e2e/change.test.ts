@@ -169,6 +169,11 @@ test("prod, whose policy is mandatory, is not deployed if an exception is missin
   expect(await managedState("prod")).toEqual({});
 });
 
+test("plan reads the state of the hosts, and resize finds that they are those of the stack file", async () => {
+  expect((await succeed(["plan"])).stdout).toMatch(/^cluster \S+ now: 1 etcd member.*all healthy/m);
+  expect((await succeed(["control-plane", "resize"])).stdout).toContain("there is nothing to resize");
+});
+
 describe("commands of the README and docs/ that query the cluster of stack dev", () => {
   const lines = shownCommands(projectRoot).map(({ line }) => line);
 

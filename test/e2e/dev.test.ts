@@ -3,14 +3,15 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { appUrl, editedDev, eventually, setPath, succeed } from "./support/quorum.ts";
+import { appUrl, editedDev, eventually, readStart, setPath, succeed } from "./support/quorum.ts";
 import { projectRoot } from "../../src/system/paths.ts";
 
 const copy = mkdtempSync(join(tmpdir(), "quorum-app-"));
 
 afterAll(async () => {
   rmSync(copy, { recursive: true });
-  await succeed(["up"]);
+  // Otherwise the next story deletes the stack.
+  if (readStart().wasRunning) await succeed(["up"]);
 }, 300_000);
 
 test("npx quorum dev deploys a changed line automatically, survives a failed build, and exits on Ctrl-C", async () => {

@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from "vitest";
 import { packageArchive } from "../support/package-archive.ts";
 import { smallApp, UserRepository } from "../support/user-repository.ts";
-import { answerAt, kubectl, objectsOf } from "./support/quorum.ts";
+import { answerAt, kubectl, objectsOf } from "../e2e/support/quorum.ts";
 
 const port = 9490;
 const shop = new UserRepository("shop", smallApp("hello", port));

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { Members, members } from "./support/members.ts";
-import { OwnStack } from "./support/own-stack.ts";
-import { eventually, kubectl, pods } from "./support/quorum.ts";
+import { Members, members } from "../e2e/support/members.ts";
+import { OwnStack } from "../e2e/support/own-stack.ts";
+import { eventually, kubectl, pods } from "../e2e/support/quorum.ts";
 
 const stack = new OwnStack("manifests");
 const apps = new Members(kubectl, stack.apps);

@@ -6,10 +6,10 @@ import {
   holdersOf,
   loseHost,
   virtualAddress,
-} from "../support/host-loss.ts";
-import { killAtOutput } from "../support/kill-command.ts";
-import { OwnHosts } from "../support/own-hosts.ts";
-import { eventually, succeed } from "../support/quorum.ts";
+} from "../e2e/support/host-loss.ts";
+import { killAtOutput } from "../e2e/support/kill-command.ts";
+import { OwnHosts } from "../e2e/support/own-hosts.ts";
+import { eventually, succeed } from "../e2e/support/quorum.ts";
 
 describe("three hosts with a virtual IP address for the API", () => {
   let own: OwnHosts;

@@ -8,7 +8,7 @@ import { readRendered } from "../../src/cli/diff/rendered.ts";
 import { inTemporaryDirectory } from "../../src/system/files.ts";
 import { packageRoot } from "../../src/system/paths.ts";
 import { run } from "../../src/system/run.ts";
-import { checkOutRelease } from "../soak/support/first-release.ts";
+import { checkOutRelease } from "./support/first-release.ts";
 
 const page = readFileSync(join(packageRoot, "docs/upgrading.md"), "utf8");
 
