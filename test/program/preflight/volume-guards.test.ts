@@ -84,3 +84,11 @@ it("Pulumi's own up refuses a renamed Secret of a database", async () => {
   await upWith("db");
   await expect(upWith("postgres")).rejects.toThrow("the database has stored that of db/password");
 });
+
+it("Pulumi's own up refuses to start a service whose restore is unfinished", async () => {
+  cluster.objects = [];
+  await pulumiUp({ db });
+  const metadata = { name: "db", namespace: "apps", annotations: { "quorum.dev/replicas-before-restore": "1" } };
+  cluster.objects = [{ apiVersion: "apps/v1", kind: "Deployment", metadata, spec: { replicas: 0 } }];
+  await expect(pulumiUp({ db })).rejects.toThrow("deployment apps/db is stopped by an unfinished restore");
+});
