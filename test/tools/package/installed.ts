@@ -1,8 +1,10 @@
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { onTestFinished } from "vitest";
 import { run } from "../../../src/system/run.ts";
 import { packageArchive } from "../../support/package-archive.ts";
+import { UserRepository } from "../../support/user-repository.ts";
 
 export const root = join(import.meta.dirname, "../../..");
 
@@ -35,3 +37,27 @@ export async function installLibrary(): Promise<Installed> {
   }
   return { directory, library, remove: () => rmSync(directory, { recursive: true, force: true }) };
 }
+
+/** A repository with the package in `place`, no cluster in its kubeconfig, and no registry within reach. */
+export async function repositoryWith(installed: Installed, name: string, files: Record<string, string>, place = ".") {
+  const user = new UserRepository(name, {
+    [`${place}/package.json`]: "{}",
+    [`${place}/package-lock.json`]: "{}",
+    ...files,
+  });
+  onTestFinished(() => user.remove());
+  symlinkSync(join(installed.directory, "node_modules"), join(user.directory, place, "node_modules"));
+  user.env = {
+    KUBECONFIG: "/dev/null",
+    HTTPS_PROXY: "http://127.0.0.1:1",
+    QUORUM: join(installed.library, "src/cli/launch.js"),
+  };
+  await user.shell("git init --quiet && echo node_modules > .git/info/exclude");
+  return user;
+}
+
+/** The manifests that `render` has written to a directory, by file. */
+export const rendered = (directory: string) =>
+  Object.fromEntries(
+    globSync("**/*.yaml", { cwd: directory }).map((file) => [file, readFileSync(join(directory, file), "utf8")]),
+  );

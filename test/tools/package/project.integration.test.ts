@@ -1,10 +1,10 @@
-import { cpSync, existsSync, globSync, readFileSync, symlinkSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { binaryPath, ensurePart } from "../../../src/local/toolchain/programs.ts";
-import { smallApp, UserRepository } from "../../support/user-repository.ts";
-import { type Installed, installLibrary, root } from "./installed.ts";
+import { smallApp } from "../../support/user-repository.ts";
+import { type Installed, installLibrary, rendered, repositoryWith, root } from "./installed.ts";
 
 let installed: Installed;
 beforeAll(async () => {
@@ -12,28 +12,9 @@ beforeAll(async () => {
 });
 afterAll(() => installed.remove());
 
-/** A repository with the package in `place`, no cluster in its kubeconfig, and no registry within reach. */
-async function repository(name: string, files: Record<string, string>, place = ".") {
-  const user = new UserRepository(name, {
-    [`${place}/package.json`]: "{}",
-    [`${place}/package-lock.json`]: "{}",
-    ...files,
-  });
-  onTestFinished(() => user.remove());
-  symlinkSync(join(installed.directory, "node_modules"), join(user.directory, place, "node_modules"));
-  user.env = {
-    KUBECONFIG: "/dev/null",
-    HTTPS_PROXY: "http://127.0.0.1:1",
-    QUORUM: join(installed.library, "src/cli/launch.js"),
-  };
-  await user.shell("git init --quiet && echo node_modules > .git/info/exclude");
-  return user;
-}
+const repository = (name: string, files: Record<string, string>, place?: string) =>
+  repositoryWith(installed, name, files, place);
 const init = "node $QUORUM init --context my-cluster --registry registry.example.com";
-const rendered = (directory: string) =>
-  Object.fromEntries(
-    globSync("**/*.yaml", { cwd: directory }).map((file) => [file, readFileSync(join(directory, file), "utf8")]),
-  );
 
 describe("init", () => {
   test("keeps a CommonJS app's files, can be repeated, and the stack renders from any directory", async () => {
@@ -219,39 +200,3 @@ test("a fork's review is read as data, and only against a commit of this branch"
       /no commit of this branch|symbolic link/,
     );
 });
-
-/** Prints the URNs of a stack, with the code in a directory. */
-const printUrns = `const [code, ending, stack] = process.argv.slice(2);
-const load = (name) => import(code + "/" + name + ending);
-await load("components/node-20");
-const { workspace } = await load("src/engine/stack-file/load-stack");
-const config = (await load("src/config/offline")).offline((await load("src/engine/stack-file/read-stack")).readStack(workspace, { stack, secrets: "placeholder" }));
-const program = (await load("src/engine/runtime/entry-point")).programFile(workspace);
-const { placeholderProviders } = await load("src/engine/runtime/render-program");
-const { resources } = await (await load("src/engine/runtime/session")).evaluateWith({ config, program, log() {}, leaveOut() {}, skip() {} }, placeholderProviders, true);
-console.log(resources.map(({ urn }) => urn).sort().join("\\n"));
-`;
-
-test.each(["dev", "prod"])(
-  "stack %s has the same URNs and objects from the package as from the checkout",
-  async (stack) => {
-    const copy = await repository("quorum", { "urns.mjs": printUrns, "package.json": '{ "type": "module" }' });
-    for (const path of [...globSync(`{Pulumi,cluster}*.yaml`, { cwd: root }), "app"])
-      cpSync(join(root, path), join(copy.directory, path), {
-        recursive: true,
-        filter: (file) => !file.includes("node_modules"),
-      });
-    copy.write({
-      "Pulumi.yaml": copy.read("Pulumi.yaml").replace("main: index.ts", "main: index.js"),
-      "index.js": readFileSync(join(root, "index.ts"), "utf8").replace("./src/program/deploy.ts", "quorum/stack"),
-    });
-    await copy.shell(`node $QUORUM render --stack ${stack} --out ../package`);
-    await copy.shell(`${process.execPath} ${root}/src/cli/main.ts render --stack ${stack} --out ../checkout`);
-    const ofCheckout = rendered(join(copy.directory, "../checkout"));
-    expect(Object.keys(ofCheckout).length).toBeGreaterThan(100);
-    expect(rendered(join(copy.directory, "../package"))).toEqual(ofCheckout);
-    const urns = await copy.shell(`${process.execPath} urns.mjs ${root} .ts ${stack}`);
-    expect(urns).toContain(`urn:pulumi:${stack}::quorum::`);
-    expect(await copy.shell(`node urns.mjs ${installed.library} .js ${stack}`)).toBe(urns);
-  },
-);

@@ -2,15 +2,15 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { runProcess } from "../../../src/system/process.ts";
-import { run } from "../../../src/system/run.ts";
-import { goProgram } from "../../../src/local/toolchain/programs.ts";
-import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
-import { temporaryDirectory } from "../../support/temporary-files.ts";
-import { kubeconform } from "./checkers.ts";
-import { kubernetesVersions } from "./schemas.ts";
-import { packageRoot } from "../../../src/system/paths.ts";
-import { isMissing } from "../../support/missing-program.ts";
+import { runProcess } from "../../src/system/process.ts";
+import { run } from "../../src/system/run.ts";
+import { goProgram } from "../../src/local/toolchain/programs.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
+import { kubeconform } from "../program/conformance/checkers.ts";
+import { kubernetesVersions } from "../program/conformance/schemas.ts";
+import { packageRoot } from "../../src/system/paths.ts";
+import { isMissing } from "../support/missing-program.ts";
 
 type Config = Record<string, Record<string, unknown>>;
 
