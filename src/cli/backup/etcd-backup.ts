@@ -17,6 +17,7 @@ import { runningPod, waitForJob } from "../jobs/job-end.ts";
 import type { Options } from "../options/options.ts";
 import { printJson, printLine } from "../output.ts";
 import { jobFromCronJob } from "../jobs/job-runs.ts";
+import { uniqueName } from "./volume-jobs.ts";
 
 export const etcdUsage =
   "backup list|run|drill etcd, fetch etcd [ARCHIVE] --to DIR, drill etcd --from ARCHIVE --key FILE, open ARCHIVE --key FILE --to DIR, keygen FILE";
@@ -152,7 +153,7 @@ async function startJob(
   const found = await getOne(kubectl, "cronjob", namespace, cronJob);
   if (found === undefined)
     throw new Error(`CronJob ${namespace}/${cronJob} does not exist in the cluster; create it with npx quorum up`);
-  const job = jobFromCronJob(found, { name: `${cronJob}-${Date.now().toString(36)}` }, (spec) => ({
+  const job = jobFromCronJob(found, { name: uniqueName(cronJob) }, (spec) => ({
     ...spec,
     containers: spec.containers.map((each) => ({ ...each, command: [...(each.command ?? []), ...args] })),
   }));

@@ -19,6 +19,7 @@ import { withObjects } from "../../engine/stack-file/with-objects.ts";
 import { JobTimeoutError, waitForJob } from "../jobs/job-end.ts";
 import { jobFromCronJob } from "../jobs/job-runs.ts";
 import { type BackupRun, nameOf, namespaceOf, runTask } from "./volume-backups.ts";
+import { uniqueName } from "./volume-jobs.ts";
 
 type FirstBackupRun = Pick<BackupRun, "config" | "kubectl" | "options">;
 
@@ -69,7 +70,7 @@ async function runFirstArchive(run: FirstBackupRun, log: Log): Promise<string[]>
   });
   if (annotationsOf(cronJob)[verifiedAnnotation] === proof) return [];
   log("etcd: first backup with these settings");
-  const job = jobFromCronJob(cronJob, { name: `${etcdJobNames.backup}-${Date.now().toString(36)}` }, (spec) => spec);
+  const job = jobFromCronJob(cronJob, { name: uniqueName(etcdJobNames.backup) }, (spec) => spec);
   await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(job) });
   // A store whose packets are dropped shows only as a timeout.
   const end = await waitForJob(kubectl, job, options).catch((error: unknown) => {
