@@ -36,10 +36,11 @@ export default {
     },
     {
       name: "no-cycle-of-directories",
-      comment: "Directories below src/plan/ that import each other: move the shared code to the lower one.",
+      comment:
+        "Directories below src/plan/ or src/engine/ that import each other: move the shared code to the lower one.",
       severity: "error",
       scope: "folder",
-      from: { path: "^src/plan/" },
+      from: { path: "^src/(plan|engine)/" },
       to: { circular: true },
     },
     {

@@ -13,9 +13,9 @@ import {
 import { kubeconfigFile } from "../engine/kubernetes/cluster-access.ts";
 import { type Kubectl, KubectlError, NoResponseError } from "../engine/kubernetes/kubectl.ts";
 import type { PulumiEngine } from "../engine/pulumi-cli/pulumi-engine.ts";
-import { programFile } from "../engine/runtime/entry-point.ts";
-import type { Session } from "../engine/runtime/session.ts";
-import { enforce, evaluatePolicies } from "../engine/stack-file/enforce-policy.ts";
+import { programFile } from "../engine/stack-file/entry-point.ts";
+import type { Session } from "../engine/session/session.ts";
+import { enforce, evaluatePolicies } from "../engine/session/enforce-policy.ts";
 import { type Stack, workspace } from "../engine/stack-file/load-stack.ts";
 import { newOwner } from "../engine/stack-file/owner.ts";
 import { openStackCluster } from "./open-cluster.ts";

@@ -1,4 +1,4 @@
-import type { Session } from "./runtime/session.ts";
+import type { Session } from "./session/session.ts";
 
 /** Stack outputs that are safe to show to users. */
 export type Outputs = Readonly<Record<string, unknown>>;

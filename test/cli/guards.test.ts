@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { stringify } from "yaml";
 import { commands } from "../../src/cli/command-table.ts";
-import { planChanges } from "../../src/engine/direct/changes.ts";
+import { planChanges } from "../../src/engine/planner/changes.ts";
 import { plainHome } from "../../src/engine/inventory/stack-home.ts";
 import { planWaves } from "../../src/engine/runtime/waves.ts";
 import { readTarget } from "../../src/engine/targets.ts";

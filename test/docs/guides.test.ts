@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { parseConfig } from "../../src/config/parse.ts";
 import { collectObjects } from "../../src/engine/runtime/collect-objects.ts";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
-import { evaluatePolicies } from "../../src/engine/stack-file/enforce-policy.ts";
+import { evaluatePolicies } from "../../src/engine/session/enforce-policy.ts";
 import { packageRoot } from "../../src/system/paths.ts";
 import { runProgram } from "../support/run-program.ts";
 import type { Sections } from "../support/stack-sections.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { describe, expect, onTestFailed, test } from "vitest";
 import { stringify } from "yaml";
-import { policyExitCode } from "../../src/engine/stack-file/enforce-policy.ts";
+import { policyExitCode } from "../../src/engine/session/enforce-policy.ts";
 import { askingCluster, shownCommands } from "../docs/commands.ts";
 import { OwnStack } from "./support/own-stack.ts";
 import {

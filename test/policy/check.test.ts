@@ -10,7 +10,7 @@ import {
 import { policyFacts } from "../../policy/policy-facts.ts";
 import { policyMarkdown, policySummary, policyText, violationLine } from "../../policy/format.ts";
 import type { PolicyFacts, PolicyObject } from "../../policy/rule-types.ts";
-import { enforce } from "../../src/engine/stack-file/enforce-policy.ts";
+import { enforce } from "../../src/engine/session/enforce-policy.ts";
 import { ExitError } from "../../src/system/errors.ts";
 import { objectsOf, runProgram } from "../support/run-program.ts";
 import { runnableSections, stackSections } from "../support/stack-sections.ts";

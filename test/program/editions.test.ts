@@ -6,7 +6,7 @@ import { specOf, templateOf } from "../../src/engine/kubernetes/live-fields.ts";
 import { leavesReplicas } from "../../src/engine/inventory/scale.ts";
 import type { DesiredObject, KubeObject } from "../../src/engine/runtime/objects.ts";
 import { planWaves } from "../../src/engine/runtime/waves.ts";
-import { evaluatePolicies } from "../../src/engine/stack-file/enforce-policy.ts";
+import { evaluatePolicies } from "../../src/engine/session/enforce-policy.ts";
 import { packageRoot } from "../../src/system/paths.ts";
 import { policyText } from "../../policy/format.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";

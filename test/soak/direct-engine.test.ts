@@ -8,7 +8,7 @@ import { inventoryIdentity } from "../../src/engine/inventory/inventory.ts";
 import { Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { preview } from "../../src/engine/direct/direct-preview.ts";
-import type { Session } from "../../src/engine/runtime/session.ts";
+import type { Session } from "../../src/engine/session/session.ts";
 import { up } from "../../src/engine/direct/direct-up.ts";
 import { toolPath } from "../../src/local/tools.ts";
 import { failureOf } from "../support/failure.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mapValues, parseJson } from "../../plan/util/index.ts";
 import type { Config } from "../../config/parse.ts";
-import { render } from "../../engine/runtime/render-program.ts";
+import { render } from "../../engine/session/render-program.ts";
 import { sectionPrefix } from "../../config/stack-keys.ts";
 import type { PulumiConfig } from "../../engine/stack-file/read-stack.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";

@@ -3,7 +3,7 @@ import { readOptions } from "../options/options.ts";
 import { count, list } from "../../plan/util/index.ts";
 import { createRun } from "../run.ts";
 import { printLine } from "../output.ts";
-import { programFile } from "../../engine/runtime/entry-point.ts";
+import { programFile } from "../../engine/stack-file/entry-point.ts";
 
 /** `npx quorum bundle`: a stack, its images included, as one file for an air-gapped cluster. */
 export async function bundle(argv: string[]): Promise<number> {

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import type { LiveImages } from "../../engine/images/live-images.ts";
+import type { LiveImages } from "../../engine/direct/index.ts";
 import type { Config } from "../../config/parse.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
@@ -55,10 +55,9 @@ function refuseHandedOver({ stack }: Run): Promise<void> {
 
 async function applyAndWatch(run: Run): Promise<void> {
   const { options, stack, log } = run;
-  const [{ DirectEngine }, { openCluster }, { buildDirectories, LiveImages }] = await Promise.all([
+  const [{ buildDirectories, DirectEngine, LiveImages }, { openCluster }] = await Promise.all([
     import("../../engine/direct/index.ts"),
-    import("../../engine/runtime/session.ts"),
-    import("../../engine/images/live-images.ts"),
+    import("../../engine/session/session.ts"),
   ]);
   const since = new Date();
   const confirm = dataLossPrompt("up", options, log);

@@ -22,7 +22,7 @@ import { alertFacts, imageFacts, policyFacts, routeFacts } from "../diff/topics.
 import { readStack, readStackSource } from "../../engine/stack-file/read-stack.ts";
 import { inTemporaryDirectory } from "../../system/files.ts";
 import { printLine, printToStderr } from "../output.ts";
-import { programFile } from "../../engine/runtime/entry-point.ts";
+import { programFile } from "../../engine/stack-file/entry-point.ts";
 import { paintChange } from "../../system/terminal.ts";
 import { createRun } from "../run.ts";
 
@@ -150,7 +150,7 @@ async function settingsOf(
 }
 
 async function renderHead({ stack, configFile }: Options, out: string): Promise<Rendered> {
-  const { render } = await import("../../engine/runtime/render-program.ts");
+  const { render } = await import("../../engine/session/render-program.ts");
   const config = readStack(workspace, { stack, configFile, secrets: "placeholder" });
   await render({ config, program: programFile(workspace), log: printToStderr }, out);
   return readRendered(out, "head");

@@ -23,7 +23,7 @@ import type { UserInput, Translation } from "../new/translate.ts";
 import { type Options, readOptions, readWords } from "../options/options.ts";
 import { resolveUserPath } from "../options/user-path.ts";
 import { shellVariables } from "../new/compose/project-variables.ts";
-import { readProjectFile } from "../../engine/runtime/entry-point.ts";
+import { readProjectFile } from "../../engine/stack-file/entry-point.ts";
 import { machinePlatform } from "../../roots/platform.ts";
 import { installedPackage } from "../../system/package-manager.ts";
 import { packageRoot, projectRoot } from "../../system/paths.ts";

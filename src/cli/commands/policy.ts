@@ -1,7 +1,7 @@
 import { policyMarkdown, policyText } from "../../../policy/format.ts";
 import { refusals } from "../../../policy/check-policy.ts";
 import { readOptions } from "../options/options.ts";
-import { evaluateRender, policyExitCode } from "../../engine/stack-file/enforce-policy.ts";
+import { evaluateRender, policyExitCode } from "../../engine/session/enforce-policy.ts";
 import { printLine, printToStderr } from "../output.ts";
 import { createRun } from "../run.ts";
 

@@ -5,7 +5,7 @@ import { type Options, readOptions } from "../options/options.ts";
 import { count } from "../../plan/util/index.ts";
 import { printToStderr } from "../output.ts";
 import { createRun, type Run } from "../run.ts";
-import { programFile } from "../../engine/runtime/entry-point.ts";
+import { programFile } from "../../engine/stack-file/entry-point.ts";
 
 /** `npx quorum render`: the stack as manifests, to review or to apply. */
 export async function render(argv: string[]): Promise<number> {
@@ -22,7 +22,7 @@ async function review({ stack, log }: Run, out: string, context: string | undefi
   // As in `up`, the nodes of a tool's cluster do not pull from the local mirror.
   const isOfTool = context !== undefined && toolCluster(context, {}) !== undefined;
   const config = (isOfTool ? stack.with({ localRegistryRuns: false }) : stack).values();
-  const { render } = await import("../../engine/runtime/render-program.ts");
+  const { render } = await import("../../engine/session/render-program.ts");
   const withPlaceholders = await render({ config, program: programFile(workspace), log }, out);
   if (withPlaceholders > 0)
     printToStderr(

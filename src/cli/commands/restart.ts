@@ -2,7 +2,7 @@ import { serviceNamespaces } from "../../engine/diagnosis/cause.ts";
 import { refuseUnfinishedRestores } from "../../engine/inventory/data-guards.ts";
 import { readDelivery } from "../../engine/inventory/delivered.ts";
 import { servingKinds, specOf } from "../../engine/kubernetes/live-fields.ts";
-import { waitUntilReady } from "../../engine/kubernetes/wait.ts";
+import { waitUntilReady } from "../../engine/rollout/wait.ts";
 import { list } from "../../plan/util/index.ts";
 import { type LiveMember, readMembers, selectMembers } from "../app/live-app.ts";
 import { openOwnStack } from "../open-cluster.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { parseJson, parseYaml } from "../../plan/util/index.ts";
 import { ownerLabel } from "../../../components/platform/managed-labels.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../../engine/runtime/objects.ts";
-import { renderMarker, type RenderMarker } from "../../engine/runtime/render-program.ts";
+import { renderMarker, type RenderMarker } from "../../engine/session/render-program.ts";
 import { layers, layoutVersion, withoutDeliveryAnnotations } from "../../plan/delivery/index.ts";
 
 /** A stack as `render` wrote it. */

@@ -1,10 +1,10 @@
-import type { Session } from "../../engine/runtime/session.ts";
+import type { Session } from "../../engine/session/session.ts";
 import type { Outcome } from "../../engine/runtime/monitor.ts";
 import type { Registration } from "../../engine/runtime/registration.ts";
 import { ImageProvider } from "../../engine/images/image.ts";
 import { secretReader } from "../../engine/stack-file/stack-secrets.ts";
 import { mapStrings } from "../../plan/util/index.ts";
-import { placeholderProviders } from "../../engine/runtime/render-program.ts";
+import { placeholderProviders } from "../../engine/session/render-program.ts";
 
 /**
  * Finds the images of a deployable render by their content, which `up` and `--push` give them as a tag. The stack's own tag is never used:

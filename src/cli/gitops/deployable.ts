@@ -25,16 +25,16 @@ import type { Run } from "../run.ts";
 import { toManifest } from "../../engine/runtime/manifest.ts";
 import type { DesiredObject } from "../../engine/runtime/objects.ts";
 import { collectObjects } from "../../engine/runtime/collect-objects.ts";
-import { evaluateWith } from "../../engine/runtime/session.ts";
+import { evaluateWith } from "../../engine/session/session.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
-import { enforce, evaluatePolicies } from "../../engine/stack-file/enforce-policy.ts";
+import { enforce, evaluatePolicies } from "../../engine/session/enforce-policy.ts";
 import type { DeliveryTool } from "../../plan/enums/index.ts";
 import { objectProblems, pathProblems, stackProblems } from "./deployable-problems.ts";
 import { deliverSecret } from "./deliver-secret.ts";
 import { DeliveryImages } from "./delivery-images.ts";
 import { encryptSecret, type Encryption, isEncrypting } from "./encrypt.ts";
-import { placeholderProviders } from "../../engine/runtime/render-program.ts";
-import { programFile } from "../../engine/runtime/entry-point.ts";
+import { placeholderProviders } from "../../engine/session/render-program.ts";
+import { programFile } from "../../engine/stack-file/entry-point.ts";
 
 /** An object with its file. */
 export interface DeliveredFile {

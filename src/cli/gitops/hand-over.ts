@@ -19,15 +19,15 @@ import { Lease } from "../../engine/inventory/lease.ts";
 import { removeSystemNamespace } from "../../engine/inventory/system-namespace.ts";
 import type { Options } from "../options/options.ts";
 import { type DesiredObject, identityOf, keyOf, type KubeObject } from "../../engine/runtime/objects.ts";
-import { renderObjects } from "../../engine/runtime/render-program.ts";
-import { claimOf } from "../../engine/runtime/session.ts";
+import { renderObjects } from "../../engine/session/render-program.ts";
+import { claimOf } from "../../engine/session/session.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import type { DeliveryTool } from "../../plan/enums/index.ts";
 import { count } from "../../plan/util/index.ts";
 import { type Deployable, renderDeployable } from "./deployable.ts";
 import { refuseEntries } from "./entries.ts";
 import { firstSyncLines } from "./first-sync.ts";
-import { programFile } from "../../engine/runtime/entry-point.ts";
+import { programFile } from "../../engine/stack-file/entry-point.ts";
 
 /** Options and callbacks of a handover. */
 export interface HandOverSettings {

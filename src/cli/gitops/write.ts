@@ -3,7 +3,7 @@ import { dirname, join, resolve } from "node:path";
 import { stackLabel } from "../../../components/platform/managed-labels.ts";
 import { layers, layoutVersion } from "../../plan/delivery/index.ts";
 import { toManifest } from "../../engine/runtime/manifest.ts";
-import { readRenderMarker, renderMarker, type RenderMarker } from "../../engine/runtime/render-program.ts";
+import { readRenderMarker, renderMarker, type RenderMarker } from "../../engine/session/render-program.ts";
 import type { Deployable } from "./deployable.ts";
 
 /** The content of every file of a deployable render, by its path. */

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { stringify } from "yaml";
-import { programFile } from "../../engine/runtime/entry-point.ts";
+import { programFile } from "../../engine/stack-file/entry-point.ts";
 import { newOwner } from "../../engine/stack-file/owner.ts";
 import { attempt } from "../../plan/util/index.ts";
 import { readJsonFile } from "../../system/files.ts";

@@ -1,7 +1,7 @@
 import { pause } from "../../system/process.ts";
 import { handOver, isPulumiManaged, replaceAll } from "../inventory/adopt.ts";
 import { count } from "../../plan/util/index.ts";
-import type { ChangePlan, ObjectChange } from "./changes.ts";
+import type { ChangePlan, ObjectChange } from "../planner/changes.ts";
 import { stopReplaced } from "../inventory/data-guards.ts";
 import type { WatchSettings } from "../diagnosis/rollout-watch.ts";
 import type { StackHome } from "../inventory/stack-home.ts";
@@ -10,17 +10,17 @@ import { keepClaims } from "../inventory/keep-claims.ts";
 import { type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
 import type { Lease } from "../inventory/lease.ts";
 import { type DesiredObject, describe, identityOf, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
-import { OneOffJobs, rememberEnded } from "./one-off.ts";
+import { OneOffJobs, rememberEnded } from "../planner/one-off.ts";
 import { readRefusals, refusalError } from "../kubernetes/rejections.ts";
 import { rollsBack, readGoodStates } from "../kubernetes/last-good.ts";
-import { restoreByApply, waitOrRollBack } from "../inventory/rollback.ts";
+import { restoreByApply, waitOrRollBack } from "../rollout/rollback.ts";
 import type { Removal } from "../inventory/removals.ts";
 import { releaseReplicas } from "../inventory/scale.ts";
 import { timed } from "../../system/phases.ts";
 import type { Wave } from "../runtime/waves.ts";
 import { takeKubectlFields } from "../inventory/kubectl-fields.ts";
 import { reportTask, verboseOnly } from "../../system/progress.ts";
-import { reportUnready, runsPods } from "../kubernetes/workload-tasks.ts";
+import { reportUnready, runsPods } from "../rollout/workload-tasks.ts";
 
 export interface ApplySettings extends WatchSettings {
   readonly lease: Lease;

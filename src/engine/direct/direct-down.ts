@@ -11,7 +11,7 @@ import { Lease } from "../inventory/lease.ts";
 import { removeSystemNamespace } from "../inventory/system-namespace.ts";
 import { getPermitted } from "../kubernetes/read-objects.ts";
 import { describe, identityOf, keyOf, type ObjectIdentity } from "../runtime/objects.ts";
-import { claimOf, type Evaluation, evaluate, openCluster, type Session } from "../runtime/session.ts";
+import { claimOf, type Evaluation, evaluate, openCluster, type Session } from "../session/session.ts";
 
 /** Deletes every object of the stack, except for protected and retained ones, which are listed. Hosts keep their control plane. */
 export async function down(session: Session): Promise<void> {

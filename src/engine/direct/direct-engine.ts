@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import type { Engine, Outputs, UpOptions } from "../engine.ts";
-import type { Session } from "../runtime/session.ts";
+import type { Session } from "../session/session.ts";
 import { down } from "./direct-down.ts";
 import { preview } from "./direct-preview.ts";
 import { rolloutOf, up, type UpResult } from "./direct-up.ts";

@@ -5,7 +5,7 @@ import { inventoryIdentity, readInventory } from "../inventory/inventory.ts";
 import type { KubectlTarget } from "../kubernetes/kubectl.ts";
 import { hiddenOutput } from "../runtime/monitor.ts";
 import { hasUnknown, SecretValue } from "../runtime/registration.ts";
-import { claimOf, evaluate, openCluster, type Session } from "../runtime/session.ts";
+import { claimOf, evaluate, openCluster, type Session } from "../session/session.ts";
 
 /** The outputs in the stack's inventory. Secret ones are stored nowhere, so the program runs again to show them. */
 export async function readOutputs(session: Session, access: KubectlTarget, showsSecrets: boolean): Promise<Outputs> {

@@ -1,12 +1,12 @@
-import type { ChangePlan } from "./changes.ts";
-import { planStack } from "./plan-stack.ts";
-import { chooseTargets } from "./choose-targets.ts";
+import type { ChangePlan } from "../planner/changes.ts";
+import { planStack } from "../planner/plan-stack.ts";
+import { chooseTargets } from "../planner/choose-targets.ts";
 import { findHome } from "../inventory/find-home.ts";
 import { createImportFile } from "../pulumi-cli/import-file.ts";
 import { findLosses, type DataLoss, lossLines } from "../inventory/data-loss.ts";
 import { pulumiId } from "../runtime/objects.ts";
-import { countChanges, changeLines, previewJson, previewLines, summarize } from "./report.ts";
-import { claimOf, type Evaluation, evaluate, openCluster, type Session } from "../runtime/session.ts";
+import { countChanges, changeLines, previewJson, previewLines, summarize } from "../planner/report.ts";
+import { claimOf, type Evaluation, evaluate, openCluster, type Session } from "../session/session.ts";
 import { ExitError } from "../../system/errors.ts";
 import { paintChange } from "../../system/terminal.ts";
 

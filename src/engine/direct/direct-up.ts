@@ -1,8 +1,8 @@
 import { takeLock } from "../../system/lock.ts";
 import type { Counts, Outputs, Rollout } from "../engine.ts";
 import { applyPlan, isEmptyPlan, recordInventory } from "./apply.ts";
-import type { ChangePlan } from "./changes.ts";
-import { planStack } from "./plan-stack.ts";
+import type { ChangePlan } from "../planner/changes.ts";
+import { planStack } from "../planner/plan-stack.ts";
 import { DeliveredError } from "../inventory/delivered.ts";
 import { findHome } from "../inventory/find-home.ts";
 import type { StackHome } from "../inventory/stack-home.ts";
@@ -11,13 +11,13 @@ import type { Kubectl } from "../kubernetes/kubectl.ts";
 import { Lease } from "../inventory/lease.ts";
 import { findLosses } from "../inventory/data-loss.ts";
 import { showOutput } from "../runtime/monitor.ts";
-import { OneOffJobs, rememberEnded } from "./one-off.ts";
+import { OneOffJobs, rememberEnded } from "../planner/one-off.ts";
 import { noteRead } from "./read-ahead.ts";
-import { countChanges, nothingToChange, changeLines, summarize } from "./report.ts";
-import { claimOf, type Evaluation, evaluate, openCluster, type Session } from "../runtime/session.ts";
-import { restoreByApply, waitOrRollBack } from "../inventory/rollback.ts";
+import { countChanges, nothingToChange, changeLines, summarize } from "../planner/report.ts";
+import { claimOf, type Evaluation, evaluate, openCluster, type Session } from "../session/session.ts";
+import { restoreByApply, waitOrRollBack } from "../rollout/rollback.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
-import { pendingOf } from "../kubernetes/wait.ts";
+import { pendingOf } from "../rollout/wait.ts";
 import { paintChange } from "../../system/terminal.ts";
 
 /** The result of deploying a stack. */

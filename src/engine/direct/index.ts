@@ -1,3 +1,2 @@
-export type { ObjectChange } from "./changes.ts";
 export { DirectEngine } from "./direct-engine.ts";
-export type { OneOffJobs } from "./one-off.ts";
+export { buildDirectories, LiveImages } from "./live-images.ts";

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { count, list } from "../../plan/util/index.ts";
 import { isEmptyPlan } from "./apply.ts";
-import type { ChangePlan } from "./changes.ts";
-import { planStack } from "./plan-stack.ts";
+import type { ChangePlan } from "../planner/changes.ts";
+import { planStack } from "../planner/plan-stack.ts";
 import { kubeconfigFile } from "../kubernetes/cluster-access.ts";
 import { findHome } from "../inventory/find-home.ts";
 import { type Inventory, sameInventory } from "../inventory/inventory.ts";
@@ -10,10 +10,10 @@ import { findLosses, type DataLoss } from "../inventory/data-loss.ts";
 import { showOutput } from "../runtime/monitor.ts";
 import { readAhead } from "./read-ahead.ts";
 import { CachingKubectl } from "../kubernetes/caching-kubectl.ts";
-import { countChanges, kubectlFieldsLines, nothingToChange } from "./report.ts";
-import { claimOf, evaluate, type Evaluation, kubectlSettings, type Session } from "../runtime/session.ts";
+import { countChanges, kubectlFieldsLines, nothingToChange } from "../planner/report.ts";
+import { claimOf, evaluate, type Evaluation, kubectlSettings, type Session } from "../session/session.ts";
 import { unchangedInventory, type UpResult } from "./direct-up.ts";
-import { pendingOf } from "../kubernetes/wait.ts";
+import { pendingOf } from "../rollout/wait.ts";
 
 /** Results of the check that `up` can reuse. */
 export interface Seen {

@@ -6,7 +6,7 @@ import { kubeCache, kubeconfigFile } from "../kubernetes/cluster-access.ts";
 import { inventoryIdentity } from "../inventory/inventory.ts";
 import { identityOf, type ObjectIdentity } from "../runtime/objects.ts";
 import { CachingKubectl } from "../kubernetes/caching-kubectl.ts";
-import { type Evaluation, kubectlSettings, type Session } from "../runtime/session.ts";
+import { type Evaluation, kubectlSettings, type Session } from "../session/session.ts";
 
 const noteFile = ({ workspace, config }: Session) => join(kubeCache(workspace), `read-${config.stack}.json`);
 

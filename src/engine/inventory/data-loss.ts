@@ -1,10 +1,10 @@
 import { list } from "../../plan/util/index.ts";
 import { annotationsOf, specOf, statusOf } from "../kubernetes/live-fields.ts";
 import { appliedFields } from "./adopt.ts";
-import type { ObjectChange } from "../direct/index.ts";
 import { claimsOf } from "./keep-claims.ts";
 import { type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
 import {
+  type DesiredObject,
   describe,
   identityOf,
   keyOf,
@@ -44,8 +44,10 @@ const managed = "--show-managed-fields";
 const shownNames = 5;
 
 /** The parts of a change that determine whether a StatefulSet is scaled in. */
-export interface Resizing extends Pick<ObjectChange, "object" | "live"> {
-  readonly desired: Pick<ObjectChange["desired"], "object" | "ignoreChanges">;
+export interface Resizing {
+  readonly desired: Pick<DesiredObject, "object" | "ignoreChanges">;
+  readonly object: KubeObject;
+  readonly live: KubeObject | undefined;
 }
 
 /** An object that the program no longer has. */

@@ -4,6 +4,7 @@ import { ownerLabel } from "../../../components/platform/stack-labels.ts";
 import type { StackHome } from "./stack-home.ts";
 import { describe, identityOf, keyOf, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
 import type { Wave } from "../runtime/waves.ts";
+import { systemNamespace } from "../kubernetes/kubectl.ts";
 
 /** The cluster's record of an object that the stack has created. */
 export interface InventoryEntry extends ObjectIdentity {
@@ -26,7 +27,7 @@ export interface Inventory {
 /** Format 1 has no field `format` and no owner. Readers of format 1 can read format 2. */
 const format = "2";
 
-export const systemNamespace = "quorum-system";
+export { systemNamespace };
 /** Marks the inventories of all stacks, so that the namespace is deleted with the last one. */
 export const inventoryLabel = "quorum.dev/inventory";
 /** Marks the stored releases of all stacks. */

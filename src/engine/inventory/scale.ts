@@ -1,7 +1,6 @@
 import { withoutKeys } from "../../plan/util/index.ts";
 import { type LiveSpec, specOf } from "../kubernetes/live-fields.ts";
 import { appliedFields } from "./adopt.ts";
-import type { ObjectChange } from "../direct/index.ts";
 import { type Kubectl, KubectlError, LiveObjects } from "../kubernetes/kubectl.ts";
 import { describe, type DesiredObject, identityOf, type KubeObject } from "../runtime/objects.ts";
 
@@ -37,11 +36,18 @@ export function withLiveReplicas(object: KubeObject, live: KubeObject): KubeObje
  *
  * @see kubernetes.io/docs/reference/using-api/server-side-apply, "Transferring ownership"
  */
-export async function releaseReplicas(kubectl: Kubectl, changes: readonly ObjectChange[]): Promise<void> {
+export async function releaseReplicas(
+  kubectl: Kubectl,
+  changes: readonly {
+    readonly desired: DesiredObject;
+    readonly live: KubeObject | undefined;
+    readonly action: string;
+  }[],
+): Promise<void> {
   let requested = changes
     .filter(({ desired, live, action }) => action !== "same" && live !== undefined && leavesReplicas(desired))
     .filter(({ live }) => live !== undefined && claimsReplicas(live))
-    .map(({ object }) => identityOf(object));
+    .map(({ desired }) => identityOf(desired.object));
   for (let attempt = 1; requested.length > 0; attempt++) {
     const found = new LiveObjects(await kubectl.get(requested));
     const ours = requested.flatMap((identity) => found.find(identity) ?? []).filter(claimsReplicas);

@@ -2,7 +2,6 @@ import { parseJson } from "../../plan/util/index.ts";
 import { KubectlClient, KubectlError, resourceName } from "../../system/kubectl.ts";
 import { pause, type ProcessResult } from "../../system/process.ts";
 import { maskSecrets } from "../../system/secret-values.ts";
-import { systemNamespace } from "../inventory/inventory.ts";
 import { describe, identityOf, keyOf, type KubeObject, mayOwn, type ObjectIdentity } from "../runtime/objects.ts";
 
 export {
@@ -12,6 +11,9 @@ export {
   type KubectlSettings,
   NoResponseError,
 } from "../../system/kubectl.ts";
+
+/** The namespace of the inventories, Leases and releases of all stacks. */
+export const systemNamespace = "quorum-system";
 
 export interface ApplyOptions {
   readonly dryRun: boolean;

@@ -16,8 +16,8 @@ import { rollsBack, type GoodState, readGoodStates } from "../kubernetes/last-go
 import { type DesiredObject, identityOf, type KubeObject, pulumiId } from "../runtime/objects.ts";
 import type { Registration } from "../runtime/registration.ts";
 import { diagnoseDuring } from "./pulumi-diagnosis.ts";
-import { restoreByReplace, waitOrRollBack } from "../inventory/rollback.ts";
-import { claimOf, evaluate, openCluster, type Session } from "../runtime/session.ts";
+import { restoreByReplace, waitOrRollBack } from "../rollout/rollback.ts";
+import { claimOf, evaluate, openCluster, type Session } from "../session/session.ts";
 import { writePrivate } from "../../system/files.ts";
 import { type ImportFile, createImportFile, withProgramInputs } from "./import-file.ts";
 import { lastLines } from "../../system/process.ts";

@@ -1,7 +1,7 @@
 import { repeatDuring } from "../../system/concurrency.ts";
 import { maskSecrets } from "../../system/secret-values.ts";
 import { RolloutWatch } from "../diagnosis/rollout-watch.ts";
-import { pendingOf, type WaitSettings } from "../kubernetes/wait.ts";
+import { pendingOf, type WaitSettings } from "../rollout/wait.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 
 const lookMilliseconds = 4000;

@@ -8,7 +8,7 @@ import { getMany } from "../kubernetes/read-objects.ts";
 import { guardData, stopReplaced } from "../inventory/data-guards.ts";
 import { isOurs, plainHome } from "../inventory/stack-home.ts";
 import type { DesiredObject, KubeObject } from "../runtime/objects.ts";
-import { claimOf, openCluster, type Session } from "../runtime/session.ts";
+import { claimOf, openCluster, type Session } from "../session/session.ts";
 
 const kinds = [
   ...["Deployment", "StatefulSet", "DaemonSet"].map((kind) => ({ apiVersion: "apps/v1", kind })),

@@ -7,7 +7,7 @@ import {
 } from "../inventory/kubectl-fields.ts";
 import { type KubectlTarget, KubectlError, LiveObjects, NoResponseError } from "../kubernetes/kubectl.ts";
 import { type DesiredObject, identityOf, type KubeObject } from "../runtime/objects.ts";
-import { openCluster, type Session } from "../runtime/session.ts";
+import { openCluster, type Session } from "../session/session.ts";
 
 /**
  * Lists the fields that kubectl added, which Pulumi's provider neither shows nor removes.

@@ -8,8 +8,8 @@ import { withRunner } from "../../config/runner.ts";
 import { parseJson, parseYaml } from "../../plan/util/index.ts";
 import { type Workspace, writePrivate } from "../../system/files.ts";
 import { isProcessAlive } from "../../system/lock.ts";
-import { readProjectFile } from "../runtime/entry-point.ts";
-import { type Environment, fileBackendUrl } from "./backend.ts";
+import { readProjectFile } from "../stack-file/entry-point.ts";
+import { type Environment, fileBackendUrl } from "../stack-file/backend.ts";
 import {
   clusterRecord,
   readCliStack,

@@ -4,7 +4,7 @@ import type { PushedImage } from "../images/image.ts";
 import type { DataLoss } from "../inventory/data-loss.ts";
 import type { KubectlTarget } from "../kubernetes/kubectl.ts";
 import type { Guarded } from "./pulumi-guards.ts";
-import type { Session } from "../runtime/session.ts";
+import type { Session } from "../session/session.ts";
 import type { Workspace } from "../../system/files.ts";
 import { lastLines, type ProcessOptions, type ProcessResult, runProcess } from "../../system/process.ts";
 import { type Backend, preparePulumiProject, type PulumiProject } from "./pulumi-project.ts";

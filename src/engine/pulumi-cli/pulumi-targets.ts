@@ -1,5 +1,5 @@
-import { renderObjects } from "../runtime/render-program.ts";
-import type { Session } from "../runtime/session.ts";
+import { renderObjects } from "../session/render-program.ts";
+import type { Session } from "../session/session.ts";
 import { identityOf } from "../runtime/objects.ts";
 import { isUrn, refuseUnmatched, type Target } from "../targets.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { appLines } from "../../../src/engine/direct/app-lines.ts";
-import type { ChangePlan, ObjectChange } from "../../../src/engine/direct/changes.ts";
+import { appLines } from "../../../src/engine/planner/app-lines.ts";
+import type { ChangePlan, ObjectChange } from "../../../src/engine/planner/changes.ts";
 import { diffObjects } from "../../../src/engine/runtime/object-diff.ts";
 import { identityOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
 import { applyPlan } from "../../../src/engine/direct/apply.ts";
-import { planChanges } from "../../../src/engine/direct/changes.ts";
+import { planChanges } from "../../../src/engine/planner/changes.ts";
 import { KubectlError } from "../../../src/engine/kubernetes/kubectl.ts";
 import type { Lease } from "../../../src/engine/inventory/lease.ts";
 import { type DesiredObject, identityOf, keyOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";

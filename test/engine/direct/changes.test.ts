@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
-import { planChanges } from "../../../src/engine/direct/changes.ts";
+import { planChanges } from "../../../src/engine/planner/changes.ts";
 import { showChange } from "../../../src/engine/runtime/object-diff.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { unknown } from "../../../src/engine/runtime/registration.ts";

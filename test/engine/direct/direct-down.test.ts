@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { down } from "../../../src/engine/direct/direct-down.ts";
 import { preview } from "../../../src/engine/direct/direct-preview.ts";
-import { evaluate, type Session } from "../../../src/engine/runtime/session.ts";
+import { evaluate, type Session } from "../../../src/engine/session/session.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
 

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
-import { planChanges } from "../../../src/engine/direct/changes.ts";
+import { planChanges } from "../../../src/engine/planner/changes.ts";
 import { type InventoryEntry, inventoryObject } from "../../../src/engine/inventory/inventory.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { collectObjects } from "../../../src/engine/runtime/collect-objects.ts";
-import { rememberEnded, withoutGeneratedLabels } from "../../../src/engine/direct/one-off.ts";
+import { rememberEnded, withoutGeneratedLabels } from "../../../src/engine/planner/one-off.ts";
 import { unknown } from "../../../src/engine/runtime/registration.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";

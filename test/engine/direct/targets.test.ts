@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { applyPlan } from "../../../src/engine/direct/apply.ts";
-import { planChanges } from "../../../src/engine/direct/changes.ts";
+import { planChanges } from "../../../src/engine/planner/changes.ts";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
 import {
   entriesOf,
@@ -12,7 +12,7 @@ import {
 import type { Lease } from "../../../src/engine/inventory/lease.ts";
 import { lookAhead } from "../../../src/engine/direct/look-ahead.ts";
 import { identityOf, keyOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";
-import { objectLines } from "../../../src/engine/direct/report.ts";
+import { objectLines } from "../../../src/engine/planner/report.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { readTarget } from "../../../src/engine/targets.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { dataRulesOf } from "../../../src/config/data-rules.ts";
-import { type ChangePlan, planChanges } from "../../../src/engine/direct/changes.ts";
+import { type ChangePlan, planChanges } from "../../../src/engine/planner/changes.ts";
 import { entriesOf, inventoryObject } from "../../../src/engine/inventory/inventory.ts";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
 import { readTarget } from "../../../src/engine/targets.ts";

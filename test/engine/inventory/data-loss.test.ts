@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { planChanges } from "../../../src/engine/direct/changes.ts";
+import { planChanges } from "../../../src/engine/planner/changes.ts";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
 import { inventoryObject } from "../../../src/engine/inventory/inventory.ts";
 import { findLosses, deletedStatefulSets, lossLines } from "../../../src/engine/inventory/data-loss.ts";

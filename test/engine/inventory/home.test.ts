@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { managedLabels } from "../../../components/platform/managed-labels.ts";
-import { planChanges } from "../../../src/engine/direct/changes.ts";
+import { planChanges } from "../../../src/engine/planner/changes.ts";
 import { findHome, type StackClaim } from "../../../src/engine/inventory/find-home.ts";
 import { plainHome, type StackHome } from "../../../src/engine/inventory/stack-home.ts";
 import {
@@ -13,7 +13,7 @@ import {
   readInventory,
 } from "../../../src/engine/inventory/inventory.ts";
 import { describe as nameOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";
-import { renderMarker } from "../../../src/engine/runtime/render-program.ts";
+import { renderMarker } from "../../../src/engine/session/render-program.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { readRendered } from "../../../src/cli/diff/rendered.ts";
 import { newOwner, writeOwner } from "../../../src/engine/stack-file/owner.ts";

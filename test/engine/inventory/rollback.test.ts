@@ -6,7 +6,7 @@ import {
   restoreByReplace,
   type RollbackSettings,
   waitOrRollBack,
-} from "../../../src/engine/inventory/rollback.ts";
+} from "../../../src/engine/rollout/rollback.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { desired, object } from "../../support/engine-objects.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
-import { planChanges } from "../../../src/engine/direct/changes.ts";
+import { planChanges } from "../../../src/engine/planner/changes.ts";
 import { inventoryIdentity, inventoryObject } from "../../../src/engine/inventory/inventory.ts";
 import { KubectlError } from "../../../src/engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { findCluster } from "../../../src/engine/runtime/find-cluster.ts";
+import { findCluster } from "../../../src/engine/session/find-cluster.ts";
 import { type KubectlTarget, Kubectl, KubectlError, LiveObjects } from "../../../src/engine/kubernetes/kubectl.ts";
 import { takeLock } from "../../../src/system/lock.ts";
 import { unknown } from "../../../src/engine/runtime/registration.ts";

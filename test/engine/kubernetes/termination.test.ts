@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { withShortGracePeriod } from "../../../src/engine/kubernetes/termination.ts";
 import type { DesiredObject } from "../../../src/engine/runtime/objects.ts";
-import { LiveImages } from "../../../src/engine/images/live-images.ts";
-import type { Evaluation, Session } from "../../../src/engine/runtime/session.ts";
+import { LiveImages } from "../../../src/engine/direct/live-images.ts";
+import type { Evaluation, Session } from "../../../src/engine/session/session.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { object } from "../../support/engine-objects.ts";
 

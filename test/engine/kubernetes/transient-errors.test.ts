@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
-import { waitOrRollBack } from "../../../src/engine/inventory/rollback.ts";
+import { waitOrRollBack } from "../../../src/engine/rollout/rollback.ts";
 import { identityOf } from "../../../src/engine/runtime/objects.ts";
 import { object } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";

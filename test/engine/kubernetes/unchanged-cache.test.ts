@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { planChanges } from "../../../src/engine/direct/changes.ts";
+import { planChanges } from "../../../src/engine/planner/changes.ts";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
 import { UnchangedCache } from "../../../src/engine/kubernetes/unchanged-cache.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { type Kubectl, KubectlError } from "../../../src/engine/kubernetes/kubectl.ts";
 import { Lease } from "../../../src/engine/inventory/lease.ts";
 import type { KubeObject, ObjectIdentity } from "../../../src/engine/runtime/objects.ts";
-import { type WaitSettings, waitUntilReady } from "../../../src/engine/kubernetes/wait.ts";
+import { type WaitSettings, waitUntilReady } from "../../../src/engine/rollout/wait.ts";
 import { object } from "../../support/engine-objects.ts";
 
 beforeEach(() =>

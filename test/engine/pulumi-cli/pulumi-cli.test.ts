@@ -11,7 +11,7 @@ import type { PushedImage } from "../../../src/engine/images/image.ts";
 import { type DataLoss, lossLines } from "../../../src/engine/inventory/data-loss.ts";
 import { createImportFile, withProgramInputs } from "../../../src/engine/pulumi-cli/import-file.ts";
 import { openPulumi } from "../../../src/engine/pulumi-cli/pulumi-cli.ts";
-import { backendAddress, fileBackendUrl } from "../../../src/engine/pulumi-cli/backend.ts";
+import { backendAddress, fileBackendUrl } from "../../../src/engine/stack-file/backend.ts";
 import { preparePulumiProject } from "../../../src/engine/pulumi-cli/pulumi-project.ts";
 import { readPulumiState, withSshKey, withUndoneSteps } from "../../../src/engine/pulumi-cli/pulumi-state.ts";
 import { type Registration, unknown } from "../../../src/engine/runtime/registration.ts";

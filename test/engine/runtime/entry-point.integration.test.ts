@@ -1,8 +1,8 @@
 import { symlinkSync } from "node:fs";
 import { join, relative } from "node:path";
 import { expect, test } from "vitest";
-import { programFile } from "../../../src/engine/runtime/entry-point.ts";
-import { evaluatePolicies } from "../../../src/engine/stack-file/enforce-policy.ts";
+import { programFile } from "../../../src/engine/stack-file/entry-point.ts";
+import { evaluatePolicies } from "../../../src/engine/session/enforce-policy.ts";
 import { loadStack } from "../../../src/engine/stack-file/load-stack.ts";
 import { packageRoot } from "../../../src/system/paths.ts";
 import { runProcess } from "../../../src/system/process.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { toManifest } from "../../../src/engine/runtime/manifest.ts";
-import { render } from "../../../src/engine/runtime/render-program.ts";
+import { render } from "../../../src/engine/session/render-program.ts";
 import { failureOf } from "../../support/failure.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { render } from "../../../src/engine/runtime/render-program.ts";
-import { evaluate } from "../../../src/engine/runtime/session.ts";
+import { render } from "../../../src/engine/session/render-program.ts";
+import { evaluate } from "../../../src/engine/session/session.ts";
 import { failureOf } from "../../support/failure.ts";
 import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
 

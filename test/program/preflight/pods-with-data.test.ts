@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { renderObjects } from "../../../src/engine/runtime/render-program.ts";
+import { renderObjects } from "../../../src/engine/session/render-program.ts";
 import { record } from "../../support/recorder.ts";
 import { runnableSections } from "../../support/stack-sections.ts";
 import { packageRoot } from "../../../src/system/paths.ts";

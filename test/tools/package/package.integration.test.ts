@@ -3,7 +3,7 @@ import { join, sep } from "node:path";
 import ts from "typescript";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { render } from "../../../src/engine/runtime/render-program.ts";
+import { render } from "../../../src/engine/session/render-program.ts";
 import { runProcess } from "../../../src/system/process.ts";
 import { breakingChanges, releasedModules } from "../../compat/declarations.ts";
 import { knownChanges } from "../../compat/known-changes.ts";

@@ -1,8 +1,8 @@
 import type { Workspace } from "../../system/files.ts";
 import { kubeconfigPath } from "../kubernetes/cluster-access.ts";
 import type { KubectlTarget } from "../kubernetes/kubectl.ts";
-import { isKubernetesObject, type Skip } from "./monitor.ts";
-import { type Registration, unknown } from "./registration.ts";
+import { isKubernetesObject, type Skip } from "../runtime/monitor.ts";
+import { type Registration, unknown } from "../runtime/registration.ts";
 
 const providerType = "pulumi:providers:kubernetes";
 

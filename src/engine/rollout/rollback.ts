@@ -1,8 +1,8 @@
-import type { ObjectChange } from "../direct/index.ts";
+import type { ObjectChange } from "../planner/changes.ts";
 import { type Kubectl, KubectlError, LiveObjects, NoResponseError } from "../kubernetes/kubectl.ts";
 import { type GoodState, rollsBack, servingTemplate } from "../kubernetes/last-good.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
-import { NotReadyError, type WaitSettings, waitUntilReady } from "../kubernetes/wait.ts";
+import { NotReadyError, type WaitSettings, waitUntilReady } from "./wait.ts";
 import { withoutKeys } from "../../plan/util/index.ts";
 import { type LivePodTemplate, templateOf, withTemplate, statusOf } from "../kubernetes/live-fields.ts";
 

@@ -6,10 +6,10 @@ import { policySummary, violationLine } from "../../../policy/format.ts";
 import { isFromManifest } from "../../../policy/read-object.ts";
 import type { PolicyResource } from "../../../policy/rule-types.ts";
 import type { DesiredObject } from "../runtime/objects.ts";
-import { renderObjects } from "../runtime/render-program.ts";
+import { renderObjects } from "./render-program.ts";
 import { ExitError } from "../../system/errors.ts";
-import { type Stack, workspace } from "./load-stack.ts";
-import { programFile } from "../runtime/entry-point.ts";
+import { type Stack, workspace } from "../stack-file/load-stack.ts";
+import { programFile } from "../stack-file/entry-point.ts";
 import { verboseOnly } from "../../system/progress.ts";
 
 /** Exit code if a stack violates a mandatory rule: distinct from that of a failed command. */

@@ -5,8 +5,8 @@ import { subjectOf } from "../diagnosis/cause.ts";
 import type { Diagnosis } from "../diagnosis/diagnose.ts";
 import { Evidence } from "../diagnosis/evidence.ts";
 import { type RolloutState, RolloutWatch, type WatchSettings } from "../diagnosis/rollout-watch.ts";
-import { SlowTerminations } from "./termination.ts";
-import type { Kubectl } from "./kubectl.ts";
+import { SlowTerminations } from "../kubernetes/termination.ts";
+import type { Kubectl } from "../kubernetes/kubectl.ts";
 import {
   describe,
   identityOf,
@@ -15,11 +15,11 @@ import {
   namespaceFlags,
   type ObjectIdentity,
 } from "../runtime/objects.ts";
-import type { OneOffJobs } from "../direct/index.ts";
-import { hasReadiness, type ReadinessContext, readinessOf } from "./readiness.ts";
-import { getItems, getPermitted } from "./read-objects.ts";
-import { podsOf, recentExit } from "./workload-pods.ts";
-import { servingKinds } from "./live-fields.ts";
+import type { OneOffJobs } from "../planner/one-off.ts";
+import { hasReadiness, type ReadinessContext, readinessOf } from "../kubernetes/readiness.ts";
+import { getItems, getPermitted } from "../kubernetes/read-objects.ts";
+import { podsOf, recentExit } from "../kubernetes/workload-pods.ts";
+import { servingKinds } from "../kubernetes/live-fields.ts";
 import { isTaskRunning, isTerminal, verboseOnly } from "../../system/progress.ts";
 import { reportReady, reportUnready } from "./workload-tasks.ts";
 

@@ -3,7 +3,7 @@ import { reportTask, type Task } from "../../system/progress.ts";
 import { maskSecrets } from "../../system/secret-values.ts";
 import type { Diagnosis } from "../diagnosis/diagnose.ts";
 import { identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
-import { servingKinds, specOf, statusOf } from "./live-fields.ts";
+import { servingKinds, specOf, statusOf } from "../kubernetes/live-fields.ts";
 
 /** Whether an object has pods that a rollout waits for. */
 export const runsPods = ({ kind }: Pick<KubeObject, "kind">): boolean => servingKinds.has(kind) || kind === "Job";

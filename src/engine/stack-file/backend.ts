@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import { attempt, listOf, parseJson, valueAt } from "../../plan/util/index.ts";
 import { readJsonFile, type Workspace } from "../../system/files.ts";
 import { lastLines, runProcess } from "../../system/process.ts";
-import { readProjectFile } from "../runtime/entry-point.ts";
+import { readProjectFile } from "./entry-point.ts";
 import { pulumiHome } from "./find-pulumi.ts";
 
 export type Environment = Readonly<Record<string, string | undefined>>;

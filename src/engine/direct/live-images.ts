@@ -1,15 +1,15 @@
 import { contentName } from "../../plan/images/index.ts";
 import { count } from "../../plan/util/index.ts";
 import { pageContext } from "../../program/dashboards-page.ts";
-import { contextOf } from "./image.ts";
+import { contextOf } from "../images/image.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
 import { getItems } from "../kubernetes/read-objects.ts";
 import { diagnose } from "../diagnosis/diagnose.ts";
 import { Evidence } from "../diagnosis/evidence.ts";
 import { identityOf, type KubeObject, namespaceFlags } from "../runtime/objects.ts";
 import { imageType, type Registration } from "../runtime/registration.ts";
-import { type Evaluation, imageProvider, type Session } from "../runtime/session.ts";
-import { NotReadyError, waitUntilReady } from "../kubernetes/wait.ts";
+import { type Evaluation, imageProvider, type Session } from "../session/session.ts";
+import { NotReadyError, waitUntilReady } from "../rollout/wait.ts";
 
 /** Kinds that are updated with a changed image; a completed Job is not rerun. */
 const following = new Set(["CronJob", "DaemonSet", "Deployment", "StatefulSet"]);

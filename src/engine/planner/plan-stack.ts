@@ -2,7 +2,7 @@ import { dataRulesOf } from "../../config/data-rules.ts";
 import { findKubectlFields, removesKubectlFields } from "../inventory/kubectl-fields.ts";
 import type { StackHome } from "../inventory/stack-home.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
-import { type Session, unchangedCache } from "../runtime/session.ts";
+import { type Session, unchangedCache } from "../session/session.ts";
 import type { Wave } from "../runtime/waves.ts";
 import { type ChangePlan, type ObjectChange, planChanges } from "./changes.ts";
 

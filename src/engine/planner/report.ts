@@ -4,7 +4,7 @@ import { showChange } from "../runtime/object-diff.ts";
 import type { HostStepResult } from "../hosts/host-step.ts";
 import type { ImageResult } from "../images/image.ts";
 import { describe, identityOf } from "../runtime/objects.ts";
-import type { Evaluation } from "../runtime/session.ts";
+import type { Evaluation } from "../session/session.ts";
 import type { Counts } from "../engine.ts";
 import { kubectlFieldsLine } from "../inventory/kubectl-fields.ts";
 import { isConcise } from "../../system/progress.ts";
