@@ -40,7 +40,7 @@ import type { Job, NamespaceNames, Service } from "./complete.ts";
 /** The sections of a configuration, each valid by itself. */
 export interface Sections extends Omit<
   ParsedSections,
-  "extends" | "ephemeral" | "edition" | "owner" | "policy" | Completed
+  "extends" | "ephemeral" | "allowEmptyVolumes" | "edition" | "owner" | "policy" | Completed
 > {
   /** Undefined without a record of the cluster. */
   readonly cluster: ClusterRecordFile | undefined;

@@ -1,7 +1,8 @@
-import { mapOf } from "../plan/util/index.ts";
-import type { DataRules } from "../plan/workloads/index.ts";
+import { mapOf, mapValues } from "../plan/util/index.ts";
+import { consentKey, type DataRules } from "../plan/workloads/index.ts";
 import type { EmptyKeys } from "./empty-keys.ts";
 import { parseValue } from "./parse.ts";
+import { isRollback } from "./rollback-run.ts";
 import { defaultsOf } from "./schema/editions.ts";
 
 type Values = Readonly<Record<string, string>>;
@@ -21,5 +22,7 @@ export function dataRulesOf(values: Values): DataRules {
   return {
     generatedSecrets: Object.keys(mapOf(generatedSecrets)),
     guardedVolumes: refusesLostClaims ? ["*/*"] : (values[removedKey]?.split(" ") ?? []),
+    consent: mapValues(mapOf(parseValue(values[consentKey] ?? "{}")), String),
+    isRollback: isRollback(values),
   };
 }

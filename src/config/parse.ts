@@ -180,6 +180,7 @@ function readSections({ raw, ...own }: OwnKeys, stored: StoredConfig, cluster: C
   // These two have had their effect when the files were merged.
   section("extends");
   section("ephemeral");
+  section("allowEmptyVolumes");
   const edition = section("edition");
   const owner = section("owner");
   const platform = section("platform");

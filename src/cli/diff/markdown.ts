@@ -1,5 +1,6 @@
 import { showChange } from "../../engine/runtime/object-diff.ts";
-import { count, formatProblem, type Problem } from "../../plan/util/index.ts";
+import type { DataChange } from "../../plan/workloads/index.ts";
+import { count, formatProblem } from "../../plan/util/index.ts";
 import { type RenderedChange, type Risk, risks } from "./compare.ts";
 import type { Fact } from "./topics.ts";
 
@@ -11,7 +12,7 @@ export interface DiffReport {
   readonly head: string;
   readonly changes: readonly RenderedChange[];
   /** Changes after which a workload does not have its data. @default none */
-  readonly data?: readonly Problem[];
+  readonly data?: readonly DataChange[];
   readonly images: readonly Fact[];
   readonly routes: readonly Fact[];
   readonly policies: readonly Fact[];
@@ -115,9 +116,14 @@ function topicsOf(report: DiffReport): string[] {
     ...problems.map((problem) => `- refused by \`up\`: ${plain(problem)}`),
     ...(details === undefined ? [] : ["", fold("the control plane, step by step", details)]),
   ].join("\n");
-  const data = (report.data ?? []).map((problem) => `- ${plain(formatProblem(problem))}`);
+  const data = (title: string, allowed: boolean) => {
+    const changes = (report.data ?? []).filter(({ isAllowed = false }) => isAllowed === allowed);
+    const lines = changes.map((change) => `- ${plain(formatProblem(change))}`);
+    return lines.length === 0 ? [] : [[`**Data: ${title}**`, ...lines].join("\n")];
+  };
   return [
-    ...(data.length === 0 ? [] : [["**Data: refused by `up`**", ...data].join("\n")]),
+    ...data("refused by `up`", false),
+    ...data("given up in the stack file", true),
     ...(controlPlane === "" ? [] : [controlPlane]),
     ...facts("Images", report.images),
     ...facts("Routes and their weights", report.routes),

@@ -15,7 +15,7 @@ import { registrySchema } from "./registry.ts";
 import { securitySchema } from "./security.ts";
 import { serviceName, serviceSchema } from "./services.ts";
 import { flag, list, localName, named, text, textOr } from "./shapes.ts";
-import { backupSchema, storageSchema } from "./storage.ts";
+import { backupSchema, consentSchema, storageSchema } from "./storage.ts";
 
 const baseFile = text("a file with a stack's settings", "base.yaml", localName);
 
@@ -62,6 +62,11 @@ export const sections = {
     "Quotas, RBAC, exemptions from admission policies, image signatures, generated Secrets; see [docs/security/security.md](docs/security/security.md) and [docs/apps/secrets.md](docs/apps/secrets.md).",
   ),
   storage: storageSchema.describe("StorageClass: local-path, or one that the cluster already has."),
+  allowEmptyVolumes: consentSchema
+    .optional()
+    .describe(
+      "Claims whose data a workload may give up, each with the claim or directory that it gets instead, or `none`. A refused change shows the entry; see [docs/apps/databases.md](docs/apps/databases.md#allow-an-empty-volume).",
+    ),
   backup: backupSchema
     .optional()
     .describe("Backups of volumes with `backup: true`: repository, schedule and retention."),

@@ -1,6 +1,6 @@
 import { drillSchedule } from "../../plan/enums/index.ts";
 import { outbound } from "./services.ts";
-import { aliases, integer, text, choice, flag, mapping, strings, dnsName } from "./shapes.ts";
+import { aliases, integer, text, choice, flag, mapping, named, strings, dnsName } from "./shapes.ts";
 import { pemCertificate, secretText } from "./remote-stores.ts";
 
 export const storageSchema = mapping({
@@ -18,6 +18,12 @@ export const storageSchema = mapping({
     .default("/var/lib/quorum/volumes")
     .describe("Directory on each node in which local-path stores volumes."),
 });
+
+export const consentSchema = named(
+  text("a claim with its namespace, as in the refusal", "apps/db-data", /^[a-z0-9-]+(\/[a-z]+)?\/[a-z0-9.-]+\*?$/),
+  text("the new claim or directory as in the refusal, or none", "apps/db-files", /^none$|^[a-z0-9-]*\/[^\n]*$/),
+  "claims, each to what its workload gets instead",
+);
 
 const keep = (many: number) => integer(0, 1000, many).default(many);
 

@@ -89,8 +89,9 @@ export function refuseChanges(problems: readonly (Problem & Pick<DataChange, "is
   throw new ExitError(`${head}:\n${lines.join("\n")}`, refusedExitCode);
 }
 
+/** @param allowsEmpty `--allow-empty-volumes`, which allows every loss */
 export const refusedOf = (changes: readonly DataChange[], allowsEmpty: boolean): DataChange[] =>
-  changes.filter(({ startsEmpty }) => !startsEmpty || !allowsEmpty);
+  changes.filter(({ loss, isAllowed = false }) => loss === undefined || !(isAllowed || allowsEmpty));
 
 async function boundClaims(kubectl: Kubectl, ids: readonly string[]): Promise<Set<string>> {
   const identities = ids.map((id) => {

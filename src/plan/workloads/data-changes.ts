@@ -4,12 +4,15 @@ import type { ChartObject } from "../objects/index.ts";
 import { list, type Problem, problemAt, valueAt } from "../util/index.ts";
 import { podVolumeName } from "../services/index.ts";
 import { type ClaimMount, type ClaimUser, claimUsers } from "./claim-users.ts";
+import { claimNameOf, type Consent, consentLine, type Loss, outdatedConsent, workloadNameOf } from "./data-consent.ts";
 import { mountedVolumes, passwordChanges } from "./password-changes.ts";
 
 /** A change after which a workload would not have its data. */
 export interface DataChange extends Problem {
-  /** Whether the workload starts without data, which a user may want; otherwise its server cannot open them. */
-  readonly startsEmpty: boolean;
+  /** The data without which the workload starts, which a user may want. @default nothing can allow the change */
+  readonly loss?: Loss;
+  /** Whether the stack file allows the loss. @default false */
+  readonly isAllowed?: boolean;
   /** Whether a password changes, and not a volume. @default false */
   readonly isPassword?: boolean;
 }
@@ -20,6 +23,10 @@ export interface DataRules {
   readonly generatedSecrets: readonly string[];
   /** The volumes that a remaining service must not lose, as `service/volume`. Either name can be `*`. */
   readonly guardedVolumes: readonly string[];
+  /** The losses that the stack file allows. */
+  readonly consent: Consent;
+  /** Whether an earlier release is restored, which may use the claims that the stack file gives up. */
+  readonly isRollback: boolean;
 }
 
 export interface DataComparison {
@@ -31,14 +38,13 @@ export interface DataComparison {
   readonly known: KnownImages;
   /** The claims that have a volume, as `namespace/name`. @default those that `before` uses */
   readonly bound?: ReadonlySet<string> | undefined;
-  /** @default no Secret is generated, and no volume guarded */
+  /** @default no Secret is generated, no volume guarded, and no loss allowed */
   readonly rules?: DataRules | undefined;
 }
 
 /** Annotation of a workload: the major version that may open its data, after or for an upgrade in place. */
 const dataVersion = "quorum.dev/data-version";
 const upgradePage = "docs/apps/databases.md#upgrade-to-a-new-major-version";
-const flag = "--allow-empty-volumes";
 
 const idsOf = ({ workload }: ClaimUser, mounts: readonly ClaimMount[]): string[] =>
   mounts.flatMap(({ claims }) => claims.map((name) => `${workload.metadata.namespace ?? ""}/${name}`));
@@ -76,24 +82,42 @@ export function dataChanges({ before, after, services, known, bound, rules }: Da
     }));
   const ofVolumes = old.flatMap((from) => {
     if (!allIds(from).some((id) => full.has(id))) return [];
-    const found = pairsOf(from).flatMap((pair) => {
-      const stranded = strandedClaims(pair);
-      return stranded.length > 0 ? stranded : [majorChange(pair) ?? movedDirectory(pair) ?? []].flat();
-    });
-    if (found.length > 0) return found;
+    const found = pairsOf(from).flatMap((pair) =>
+      withOthers(strandedClaims(pair), [majorChange(pair) ?? movedDirectory(pair) ?? []].flat()),
+    );
     const ofServices = next.filter((to) => [to.workload.metadata.name, appOf(to)].some((is) => services.includes(is)));
-    return lostClaims(from, ofServices, full, rules?.guardedVolumes ?? []);
+    return withOthers(found, lostClaims(from, ofServices, full, rules?.guardedVolumes ?? []));
   });
   const pairs = old.flatMap(pairsOf).map((pair) => ({ ...pair, keepsData: keepsData(pair) }));
   const ofPasswords = passwordChanges(pairs, next, rules?.generatedSecrets ?? []).map(
     ({ change, variable, details }): DataChange => ({
       ...problemAt(keyOf(change, variable === undefined ? "" : `.secrets.generated.${variable}`), details),
-      startsEmpty: false,
       isPassword: true,
     }),
   );
-  const changes = [...ofVolumes, ...ofPasswords];
+  const { consent = {}, isRollback = false } = rules ?? {};
+  const outdated = isRollback ? [] : outdatedConsent(consent, old, next);
+  const changes = [...withConsent(ofVolumes, consent), ...ofPasswords, ...outdated];
   return [...new Map(changes.map((change) => [`${change.key} ${change.text}`, change])).values()];
+}
+
+/** Adds the changes of other claims, which consent to the first ones must not hide. */
+const withOthers = (first: readonly DataChange[], others: readonly DataChange[]): DataChange[] => [
+  ...first,
+  ...others.filter(({ loss }) => loss === undefined || !first.some((change) => change.loss?.from === loss.from)),
+];
+
+/** Containers that share a claim can each get another one. The claim has one entry, which names any of them. */
+function withConsent(changes: readonly DataChange[], consent: Consent): DataChange[] {
+  const allowed = changes.flatMap(({ loss }) =>
+    loss !== undefined && consent[loss.from] === loss.to ? loss.from : [],
+  );
+  return changes.map((change) => {
+    const { key, rule = "", loss } = change;
+    return loss !== undefined && allowed.includes(loss.from)
+      ? { ...problemAt(key, rule), loss, isAllowed: true }
+      : change;
+  });
 }
 
 /** The versions of a service have workloads with other names, but its label. */
@@ -124,11 +148,12 @@ function lostClaims(
     );
     const isGuarded = [`${service}/${volume}`, `${service}/*`, "*/*"].some((item) => guardedVolumes.includes(item));
     if (!isGuarded || isReplaced || ids.length === 0 || ids.some((id) => kept.includes(id))) return [];
+    const loss = { from: claimNameOf(from, old), to: "none" };
     const details = {
       rule: `would start without its data at ${old.mountPath}, which are in the claim ${list(ids)}`,
-      fix: `keep the volume, or add ${flag} if the service no longer needs them`,
+      fix: `keep the volume, or if the service no longer needs them, add ${consentLine(loss)}`,
     };
-    return [{ ...problemAt(`quorum:services.${service}.volumes`, details), startsEmpty: true }];
+    return [{ ...problemAt(`quorum:services.${service}.volumes`, details), loss }];
   });
 }
 
@@ -187,26 +212,27 @@ function strandedClaims(pair: Pair): DataChange[] {
     const mount = empty.find(({ mountPath }) => mountPath === old.mountPath) ?? empty[index];
     if (mount === undefined) return [];
     const [remaining, created] = [list(idsOf(from, [old])), list(idsOf(to, [mount]))];
+    const loss = { from: claimNameOf(from, old), to: claimNameOf(to, mount) };
     const details = {
       rule: `would start with the new, empty claim ${created}, but the data are in ${remaining}`,
-      fix: keepingFix(pair, old, mount),
+      fix: keepingFix(pair, old, mount, consentLine(loss)),
     };
-    return [{ ...problemAt(keyOf(pair, `.volumes.${volumeNameOf(mount)}`), details), startsEmpty: true }];
+    return [{ ...problemAt(keyOf(pair, `.volumes.${volumeNameOf(mount)}`), details), loss }];
   });
 }
 
-function keepingFix(pair: Pair, old: ClaimMount, mount: ClaimMount): string {
+function keepingFix(pair: Pair, old: ClaimMount, mount: ClaimMount, line: string): string {
   const { from, to, isService } = pair;
-  if (isNewMajor(pair)) return `that is right for a new major version: back up, and add ${flag} (${upgradePage})`;
-  const restore = `back up, add ${flag}, and restore (docs/apps/databases.md#changes-that-are-refused)`;
+  if (isNewMajor(pair)) return `that is right for a new major version: back up, and add ${line} (${upgradePage})`;
+  const restore = `back up, add ${line}, and restore (docs/apps/databases.md#changes-that-are-refused)`;
   if (from.workload.metadata.namespace !== to.workload.metadata.namespace)
     return `a claim cannot change its namespace: undo the change, or ${restore}`;
-  if (!isService) return `keep the claim's name, or add ${flag} if you want an empty volume`;
+  if (!isService) return `keep the claim's name, or for an empty volume add ${line}`;
   if (old.claims.length > 1 || mount.claims.length > 1)
     return `the claims of several pods cannot be renamed: undo the change, or ${restore}`;
   if (old.isTemplate && titleOf(from.workload) === titleOf(to.workload))
     return `the volumes of a StatefulSet cannot be renamed: undo the change, or ${restore}`;
-  return `set claimName: ${old.claims.join()} to keep them, or add ${flag} if you want an empty volume`;
+  return `set claimName: ${old.claims.join()} to keep them, or for an empty volume add ${line}`;
 }
 
 /** The tags `latest` and `alpine` have at least these versions. */
@@ -255,7 +281,7 @@ function majorChange(pair: Pair): DataChange | undefined {
     rule: `would run ${image}, but the data in ${list(idsOf(from, [mount]))} are those of ${old}`,
     fix: `keep that major version, or load a dump into a new volume (${upgradePage})${inPlace}`,
   };
-  return { ...problemAt(keyOf(pair, ".image"), details), startsEmpty: false };
+  return problemAt(keyOf(pair, ".image"), details);
 }
 
 const hasUnknownDirectory = ({ data }: ClaimUser): boolean => data?.directory === postgresHome;
@@ -270,11 +296,12 @@ function movedDirectory(pair: Pair): DataChange | undefined {
   if (old === undefined) {
     const isCertain = from.database?.isCertain === true && from.database.major !== undefined;
     if (!isCertain || mount === undefined) return undefined;
+    const loss = { from: workloadNameOf(from), to: claimNameOf(to, mount) };
     const details = {
       rule: `${statement}: its data are in the running container, on no claim, and are deleted with it`,
-      fix: `dump first, add ${flag}, and load the dump`,
+      fix: `dump first, add ${consentLine(loss)}, and load the dump`,
     };
-    return { ...problemAt(key, details), startsEmpty: true };
+    return { ...problemAt(key, details), loss };
   }
   const isSameClaim = mount !== undefined && idsOf(to, [mount]).some((id) => idsOf(from, [old]).includes(id));
   // Another claim with data is the way back from an upgrade.
@@ -284,9 +311,13 @@ function movedDirectory(pair: Pair): DataChange | undefined {
   // Without a version in one of the tags, the directory below PostgreSQL's mount is unknown.
   if (isSameMount && [from, to].some(hasUnknownDirectory) && ![from, to].some(hasOwnDirectory)) return undefined;
   const variable = from.database?.engine === "postgres" ? " and PGDATA" : "";
+  const isMounted = idsOf(from, [old]).some((id) => allIds(to).includes(id));
+  const offClaim = isMounted ? to.data.directory : "none";
+  const onClaim = mount && `${claimNameOf(to, mount)}${isSameClaim ? (pathOnClaim(to) ?? "") : ""}`;
+  const loss = { from: claimNameOf(from, old), to: onClaim ?? offClaim };
   const details = {
     rule: `${statement}, but the data are in ${pathOnClaim(from) ?? ""} of the claim ${list(idsOf(from, [old]))}`,
-    fix: `keep the mount at ${old.mountPath}${variable} unchanged, or add ${flag} if you have moved the files or want an empty directory`,
+    fix: `keep the mount at ${old.mountPath}${variable} unchanged, or if you have moved the files or want an empty directory, add ${consentLine(loss)}`,
   };
-  return { ...problemAt(key, details), startsEmpty: true };
+  return { ...problemAt(key, details), loss };
 }

@@ -108,7 +108,7 @@ function directoryProblems(
   const details = {
     value: `"${mountPath}"`,
     rule: `${image} keeps its data in ${dataDirectory}, which is on no volume, so each restart deletes them`,
-    fix: `${fix}. If it is running, dump first: up then needs --allow-empty-volumes`,
+    fix: `${fix}. If it is running, dump first: up then asks for an entry in quorum:allowEmptyVolumes`,
   };
   return [{ ...problemAt(`${key}.volumes.${name ?? ""}.mountPath`, details), isCertain }];
 }

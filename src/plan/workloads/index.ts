@@ -12,6 +12,7 @@ export {
   usedClaims,
   volumeNameOf,
 } from "./data-changes.ts";
+export { consentKey } from "./data-consent.ts";
 export {
   replicasAnnotation,
   unfinishedAnnotation,

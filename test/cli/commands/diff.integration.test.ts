@@ -204,8 +204,9 @@ describe("npx quorum diff", () => {
 test("a change that strands a volume is reported, and fails unless it is allowed", async () => {
   const directory = temporaryDirectory();
   const db = { image: "postgres:18", volumes: { data: { mountPath: "/var/lib/postgresql", storageGiB: 1 } } };
-  const stackWith = (name: string) => {
+  const stackWith = (name: string, more: object = {}) => {
     const config = {
+      ...more,
       "quorum:platform": "shared",
       "quorum:controlPlane": { mode: "existing", context: "none" },
       "quorum:images": { registry: "registry.example.com", digests: "allowed" },
@@ -222,4 +223,9 @@ test("a change that strands a volume is reported, and fails unless it is allowed
   const allowed = await quorum(...compare, "--allow-empty-volumes");
   expect(allowed.code).toBe(0);
   expect(allowed.stdout).toContain("set claimName: db-data");
+  stackWith("postgres", { "quorum:allowEmptyVolumes": { "apps/db-data": "apps/postgres-data" } });
+  const consented = await quorum(...compare);
+  expect(consented.code).toBe(0);
+  expect(consented.stdout).toMatch(/given up in the stack file\W+quorum:services.postgres.*are in apps\/db-data$/m);
+  expect(consented.stdout).not.toContain("refused");
 }, 240_000);

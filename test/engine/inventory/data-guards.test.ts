@@ -1,4 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { asRollback } from "../../../src/config/rollback-run.ts";
 import { dataRulesOf } from "../../../src/config/data-rules.ts";
 import { type ChangePlan, planChanges } from "../../../src/engine/planner/changes.ts";
 import { entriesOf, inventoryObject } from "../../../src/engine/inventory/inventory.ts";
@@ -31,6 +33,9 @@ const stackOf = (services: object, more: object = {}) =>
 
 interface Run {
   readonly allowsEmpty?: boolean;
+  /** `quorum:allowEmptyVolumes`. */
+  readonly consent?: object;
+  readonly isRollback?: boolean;
   readonly sections?: object;
   /** Sections that the stack has before and after. */
   readonly common?: Readonly<Record<string, unknown>>;
@@ -54,7 +59,11 @@ async function plan(before: object, after: object, run: Run = {}): Promise<Chang
   );
   const inventory = inventoryObject(home, { entries: entriesOf(planWaves(objects)), outputs: {} });
   const cluster = new FakeCluster([...usedClaims(live).map(boundClaim), ...live.map(change), ...others, inventory]);
-  const waves = planWaves((await stackOf(after, { ...common, ...sections })).objects);
+  const consent = run.consent && { allowEmptyVolumes: run.consent };
+  const waves = planWaves((await stackOf(after, { ...common, ...sections, ...consent })).objects);
+  const values = Object.fromEntries(
+    Object.entries({ ...common, ...consent }).map(([key, value]) => [`quorum:${key}`, JSON.stringify(value)]),
+  );
   return planChanges(
     cluster.kubectl,
     home,
@@ -62,9 +71,7 @@ async function plan(before: object, after: object, run: Run = {}): Promise<Chang
     target === undefined ? [] : [readTarget(target)],
     undefined,
     allowsEmpty,
-    dataRulesOf(
-      Object.fromEntries(Object.entries(common).map(([key, value]) => [`quorum:${key}`, JSON.stringify(value)])),
-    ),
+    dataRulesOf(run.isRollback === true ? (asRollback(values) as typeof values) : values),
   );
 }
 
@@ -284,7 +291,7 @@ describe("a service that stays", () => {
     await expect(plan({ web: before }, { web: after }, { common })).rejects.toMatchObject({
       code: 3,
       message: expect.stringMatching(
-        `services.web.volumes would start without its data .* claim apps/${claim}; .*--allow-empty-volumes`,
+        `services.web.volumes would start without its data .* claim apps/${claim}; .*: none }`,
       ) as string,
     });
     await plan({ web: before }, { web: after }, { common, allowsEmpty: true });
@@ -297,6 +304,121 @@ describe("a service that stays", () => {
     const change = (live: KubeObject) => (live.kind === "PersistentVolumeClaim" ? { ...live, spec: {} } : live);
     await plan({ web: files }, { web: { image } }, { common, change });
   });
+});
+
+describe("quorum:allowEmptyVolumes", () => {
+  const common = { edition: 4 };
+  const { image } = files;
+  const set = { kind: "StatefulSet", replicas: 3 };
+  const renamed = { image, volumes: { media: at("/srv") } };
+  const redis = (mountPath: string) => ({ image: "redis:8", volumes: { data: at(mountPath) } });
+  const inDirectory = (name: string) => ({ db: { ...old, env: { PGDATA: `/var/lib/postgresql/data/${name}` } } });
+  const asVersion14 = (live: KubeObject) =>
+    JSON.parse(JSON.stringify(live).replace("postgres:18", "postgres:14")) as KubeObject;
+
+  /** The entries that the refusal of a change tells the user to add. */
+  async function entriesFor(before: object, after: object, run: Run): Promise<object> {
+    const error = await plan(before, after, run).catch((reason: unknown) => reason);
+    expect(error).toMatchObject({ code: 3 });
+    const lines = [...String(error).matchAll(/quorum:allowEmptyVolumes: (\{ .*? \})/g)];
+    return Object.assign({}, ...lines.map(([, entry = ""]) => parse(entry) as object)) as object;
+  }
+
+  it.each<[string, object, object, object, Run?]>([
+    ["a renamed volume", { web: files }, { web: renamed }, { "apps/web-uploads": "apps/web-media" }],
+    ["a renamed service", { db }, { main: db }, { "apps/db-data": "apps/main-data" }],
+    ["a new kind", { db }, { db: { ...db, kind: "StatefulSet" } }, { "apps/db-data": "apps/data-db-*" }],
+    [
+      "a new namespace",
+      { db },
+      { db },
+      { "apps/db-data": "shop/db-data" },
+      { sections: { namespaces: { apps: "shop" } } },
+    ],
+    [
+      "a renamed StatefulSet with several pods",
+      { web: { ...files, ...set } },
+      { shop: { ...files, ...set, replicas: 2 } },
+      { "apps/uploads-web-*": "apps/uploads-shop-*" },
+    ],
+    [
+      "a new major version",
+      { db: old },
+      { db: { ...db, volumes: { next: data } } },
+      { "apps/db-data": "apps/db-next" },
+    ],
+    ["a removed volume", { web: files }, { web: { image } }, { "apps/web-uploads": "none" }],
+    ["a database's removed volume", { db }, { db: { image: db.image } }, { "apps/db-data": "none" }],
+    ["another directory on the claim", { db: old }, inDirectory("a, b"), { "apps/db-data": "apps/db-data/a, b" }],
+    ["a directory on no claim", { db: redis("/data") }, { db: redis("/redis") }, { "apps/db-data": "/data" }],
+    [
+      "data in the container",
+      { db },
+      { db: { ...db, image: "postgres:14", env: { PGDATA: "/var/lib/postgresql/pgdata" } } },
+      { "apps/deployment/db": "apps/db-data" },
+      { change: asVersion14 },
+    ],
+  ])("allows %s with the entry that the refusal shows", async (_, before, after, consent, run) => {
+    expect(await entriesFor(before, after, { common, ...run })).toEqual(consent);
+    await plan(before, after, { common, ...run, consent });
+    // The entry can stay, for the next deployment and for a new cluster.
+    const deployed = { ...common, ...run?.sections };
+    await plan(after, after, { common: deployed, consent });
+    await plan({ other: { image } }, after, { common: deployed, consent });
+  });
+
+  const consent = { "apps/web-uploads": "apps/web-media" };
+  const cache = at("/cache");
+
+  it.each<[string, object, object, object]>([
+    ["another loss of the same claim", { web: files }, { web: { image } }, { "apps/web-uploads": "none" }],
+    ["the loss of the new claim", { web: renamed }, { web: { image } }, { "apps/web-media": "none" }],
+    [
+      "the same change of a service that is like it",
+      { web: files, worker: { like: "web", volumes: files.volumes } },
+      { web: renamed, worker: { like: "web", volumes: renamed.volumes } },
+      { "apps/worker-uploads": "apps/worker-media" },
+    ],
+    [
+      "the loss of the service's other volume",
+      { web: { image, volumes: { ...files.volumes, cache } } },
+      { web: renamed },
+      { "apps/web-cache": "none" },
+    ],
+  ])("does not allow %s", async (_, before, after, missing) => {
+    expect(await entriesFor(before, after, { common, consent })).toEqual(missing);
+  });
+
+  it("does not allow a second move of the data directory", async () => {
+    const moved = { consent: { "apps/db-data": "apps/db-data/first" } };
+    expect(await entriesFor(inDirectory("first"), inDirectory("second"), moved)).toEqual({
+      "apps/db-data": "apps/db-data/second",
+    });
+  });
+
+  it("does not hide a new major version on the database's own claim, and neither does the flag", async () => {
+    const before = { db: { ...mysql, volumes: { ...mysql.volumes, cache } } };
+    const after = { db: { image: "mysql:9", volumes: { ...mysql.volumes, scratch: cache } } };
+    for (const run of [{ consent: { "apps/db-cache": "apps/db-scratch" } }, { allowsEmpty: true }])
+      await expect(plan(before, after, run)).rejects.toThrow("keep that major version");
+  });
+
+  it("must be removed before its claim is used again, except by a rollback", async () => {
+    const run = { common, consent: { "apps/web-uploads": "none" } };
+    await expect(plan({ web: { image } }, { web: files }, run)).rejects.toThrow(
+      "quorum:allowEmptyVolumes.apps/web-uploads gives up the data of apps/web-uploads, which this change starts to use; remove the entry",
+    );
+    await plan({ web: { image } }, { web: files }, { ...run, isRollback: true });
+    await plan({ web: files }, { web: files }, run);
+  });
+
+  it.each([
+    [{ "web-uploads": "none" }, "a claim with its namespace"],
+    [{ "apps/web-uploads": true }, "the new claim or directory"],
+    [true, "a mapping of claims"],
+  ])("is rejected as %j", (allowEmptyVolumes, message) =>
+    expect(stackOf({ web: files }, { allowEmptyVolumes })).rejects.toThrow(message),
+  );
 });
 
 describe("a generated password", () => {
