@@ -5,7 +5,7 @@ import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { parseDocument } from "yaml";
 import { projectRoot } from "../../src/system/paths.ts";
 import { run } from "../../src/system/run.ts";
-import { answerAt, kubeconfig } from "../e2e/support/quorum.ts";
+import { answerAt } from "../e2e/support/quorum.ts";
 import { packageArchive } from "../support/package-archive.ts";
 import { smallApp, UserRepository } from "../support/user-repository.ts";
 import { RealCli } from "./support/real-engine/real-cli.ts";
@@ -82,7 +82,7 @@ test("pnpm installs the archive", async () => {
 
 test("Pulumi's own commands run the project with the policy pack, another resource's outputs reach the app, and diff shows an upgrade", async () => {
   const cli = new RealCli();
-  await cli.start(["kubernetes"], kubeconfig);
+  await cli.start();
   onTestFinished(() => cli.stop());
   const port = 9495;
   const user = await repository("own-commands", port);

@@ -26,8 +26,7 @@ beforeAll(async () => {
   const sections = { ...dev, storage: {}, images: { ...dev["images"], builds: await builtImages() } };
   own = await OwnHosts.make({ name: "real-dev", hosts: { [host]: "10.210.0.79" }, enforcePolicies: true, sections });
   own.engine = "cli";
-  await cli.start(["kubernetes", "command"], own.kubeconfig);
-  console.log(`replaced providers: ${cli.replaced.join(", ")}`);
+  await cli.start();
   await succeed(["up", ...own.flags()], cli.env);
 });
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { partVersion } from "../../src/local/toolchain/parts.ts";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
-import { kubeconfig, kubectl, objectsOf, succeed } from "../e2e/support/quorum.ts";
+import { kubectl, objectsOf, succeed } from "../e2e/support/quorum.ts";
 import { RealCli } from "./support/real-engine/real-cli.ts";
 
 /**
@@ -31,9 +31,8 @@ const sections = (greeting: string, more = {}): Sections => ({
 });
 
 beforeAll(async () => {
-  await cli.start(["kubernetes"], kubeconfig);
+  await cli.start();
   numbers["engine"] = `Pulumi ${partVersion("pulumi")}`;
-  numbers["provider"] = cli.replaced.length === 0 ? "Pulumi's own" : "a stand-in from this repository";
 });
 
 afterAll(async () => {
@@ -102,8 +101,7 @@ test("applies changes, and re-creates objects that a refresh finds missing", asy
   expect(await kubectl(["get", "service", "web", "-n", stack.apps, "-o", "name"])).toBe("service/web\n");
 });
 
-test("drops a variable that the direct engine has set, after the CLI has adopted the stack", async ({ skip }) => {
-  skip(cli.replaced.length > 0, "only Pulumi's own provider takes over the fields of other managers");
+test("drops a variable that the direct engine has set, after the CLI has adopted the stack", async () => {
   const path = "jsonpath={.spec.template.spec.containers[0].env[*].name}";
   const variables = () => kubectl(["get", "deployment", "web", "-n", stack.apps, "-o", path]);
   const flags = () => stack.flags(sections("goodbye", { REMOVED: "1" }));

@@ -9,17 +9,7 @@ import { imageReference } from "../../src/plan/images/index.ts";
 import { load } from "../e2e/support/constant-load.ts";
 import { inPod } from "../e2e/support/official-images/in-pod.ts";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
-import {
-  asTyped,
-  eventually,
-  kubeconfig,
-  kubectl,
-  list,
-  pods,
-  quorum,
-  refusal,
-  succeed,
-} from "../e2e/support/quorum.ts";
+import { asTyped, eventually, kubectl, list, pods, quorum, refusal, succeed } from "../e2e/support/quorum.ts";
 import { RealCli } from "./support/real-engine/real-cli.ts";
 
 const context = mkdtempSync(join(tmpdir(), "quorum-releases-"));
@@ -106,7 +96,7 @@ describe.each([
   const podIds = async (app: string) => (await pods(app, stack.apps)).map(({ uid }) => uid);
   const stored = () => list("configmaps", "quorum-system", `quorum.dev/release-of=${stack.name}`);
 
-  beforeAll(() => cli?.start(["kubernetes"], kubeconfig));
+  beforeAll(() => cli?.start());
   afterAll(async () => {
     await run("bad", "down").finally(() => cli?.stop());
     expect(await stored()).toEqual([]);

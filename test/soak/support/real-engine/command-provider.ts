@@ -1,14 +1,12 @@
-import { writeFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import type { Provider } from "@pulumi/pulumi/provider/provider.js";
 import server from "@pulumi/pulumi/provider/server.js";
 import { type HostAddress, Ssh } from "../../../../src/engine/hosts/ssh.ts";
 import { decode } from "../../../../src/engine/runtime/registration.ts";
 import { workspace } from "../../../../src/engine/stack-file/load-stack.ts";
-import { kubeconfigStep } from "../../../../src/plan/control-plane/steps/index.ts";
 import { shellQuote } from "../../../../src/plan/util/index.ts";
 
-/** Replaces Pulumi's command provider if a machine has none: it runs remote commands by SSH, and again if any input has changed. */
+/** Stands in for Pulumi's command provider: it runs remote commands by SSH, and again if any input has changed. */
 interface Command {
   readonly connection: HostAddress;
   readonly create: string;
@@ -21,15 +19,13 @@ type Properties = Record<string, unknown>;
 const plain = (properties: Properties) => decode(properties, [], []) as Command;
 const marker = "command-provider";
 
-async function run(urn: string, inputs: Properties, which: "create" | "update"): Promise<Properties> {
+async function run(inputs: Properties, which: "create" | "update"): Promise<Properties> {
   const { connection, stdin = "", create, [which]: script = create } = plain(inputs);
   const ssh = new Ssh(workspace);
   try {
     const whole = `echo ${marker}\nbash <(printf %s ${shellQuote(script)}) < <(printf %s ${shellQuote(stdin)})`;
     const { code, stdout, stderr } = await ssh.run(connection, whole, marker);
     if (code !== 0) throw new Error(stderr);
-    // The SDK's server does not pass a provider its settings, so the replacement of the Kubernetes provider reads a file.
-    if (urn.endsWith(`-${kubeconfigStep}`)) writeFileSync(process.env["KUBECONFIG"] ?? "", stdout, { mode: 0o600 });
     return { ...inputs, stdout: stdout.replace(/\n$/, ""), stderr };
   } finally {
     ssh[Symbol.dispose]();
@@ -42,8 +38,8 @@ const provider: Provider = {
   version: "1.2.1",
   diff: (_id, _urn, olds: Properties, news: Properties) =>
     Promise.resolve({ changes: !isDeepStrictEqual(inputsOf(olds), inputsOf(news)) }),
-  create: async (urn, inputs: Properties) => ({ id: urn, outs: await run(urn, inputs, "create") }),
-  update: async (_id, urn, _olds, news: Properties) => ({ outs: await run(urn, news, "update") }),
+  create: async (urn, inputs: Properties) => ({ id: urn, outs: await run(inputs, "create") }),
+  update: async (_id, _urn, _olds, news: Properties) => ({ outs: await run(news, "update") }),
 };
 
 await server.main(provider, process.argv.slice(2));

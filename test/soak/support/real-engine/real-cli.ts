@@ -1,16 +1,13 @@
-import { type ChildProcess, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { homedir, tmpdir } from "node:os";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { createInterface } from "node:readline";
-import { findProgram } from "../../../../src/local/packages.ts";
 import { binaryPath, ensurePart } from "../../../../src/local/toolchain/programs.ts";
 import { type ProcessResult, runProcess } from "../../../../src/system/process.ts";
 import { stateDir } from "../../../../src/system/paths.ts";
 
-/** Providers that this directory has a replacement for. */
-type ProviderName = "kubernetes" | "command";
+/** Pulumi's Kubernetes provider from its Go module, or the stand-in with the rules of newer releases. */
+export type KubernetesProvider = "real" | "stand-in";
 
 /** The variables of a login to a backend in this checkout's files. A new stack of the Pulumi CLI needs one. */
 export function fileLogin(): Record<string, string> {
@@ -20,23 +17,20 @@ export function fileLogin(): Record<string, string> {
   return { PULUMI_BACKEND_URL: `file://${state}`, PULUMI_CONFIG_PASSPHRASE_FILE: passphrase };
 }
 
-/** The Pulumi CLI from its Go module, with Pulumi's own providers if the machine has them. */
+/** The Pulumi CLI from its Go module. It finds its providers on the PATH, and starts them with the variables of each run. */
 export class RealCli {
   /** With these variables, commands find it. */
   readonly env: Record<string, string>;
-  /** The providers that are replaced. */
-  readonly replaced: ProviderName[] = [];
   readonly #folder = mkdtempSync(join(tmpdir(), "real-engine-"));
-  readonly #providers: ChildProcess[] = [];
   /** For `--policy-pack`: starts the installed package's pack as the language host would, which the CLI needs for a directory. */
   readonly policyPack = join(this.#folder, "policy-pack");
 
   constructor() {
-    const script = `#!/bin/sh\nexec "${process.execPath}" "${join(import.meta.dirname, "pulumi.ts")}" "$@"\n`;
-    writeFileSync(join(this.#folder, "pulumi"), script, { mode: 0o755 });
+    this.#install("pulumi", nodeScript("pulumi.ts"));
+    for (const name of ["command", "docker"])
+      this.#install(`pulumi-resource-${name}`, nodeScript(`${name}-provider.ts`));
     const sdk = (module: string) => `"$(node -p 'require.resolve("@pulumi/pulumi/cmd/${module}")')"`;
-    const dynamic = `#!/bin/sh\nexec node ${sdk("dynamic-provider")} "$@"\n`;
-    writeFileSync(join(this.#folder, "pulumi-resource-pulumi-nodejs"), dynamic, { mode: 0o755 });
+    this.#install("pulumi-resource-pulumi-nodejs", `node ${sdk("dynamic-provider")}`);
     const values =
       "JSON.stringify(Object.fromEntries(Object.entries(JSON.parse(fs.readFileSync(0))).map(([key, { value }]) => [key, value])))";
     const pack = `#!/bin/sh
@@ -55,25 +49,17 @@ cd node_modules/quorum/policy && exec node ${sdk("run-policy-pack")} "$1" .
     };
   }
 
-  /** @param kubeconfig of the cluster, for the replacement of the Kubernetes provider */
-  async start(providers: readonly ProviderName[], kubeconfig: string): Promise<void> {
+  /** Builds the programs that are missing. */
+  async start(kubernetes: KubernetesProvider = "real"): Promise<void> {
     await ensurePart("pulumi", console.log);
-    this.replaced.push(...providers.filter((name) => !isInstalled(name)));
-    const ports = await Promise.all(
-      this.replaced.map(async (name) => `${name}:${await this.#replace(name, kubeconfig)}`),
-    );
-    if (ports.length > 0) this.env["PULUMI_DEBUG_PROVIDERS"] = ports.join();
+    const plugin = "pulumi-resource-kubernetes";
+    if (kubernetes === "stand-in") return this.#install(plugin, nodeScript("kubernetes-provider.ts"));
+    await ensurePart("pulumi-kubernetes", console.log);
+    this.#install(plugin, `"${binaryPath("pulumi-kubernetes", plugin)}"`);
   }
 
-  /** @returns its port */
-  async #replace(name: ProviderName, kubeconfig: string): Promise<string> {
-    const provider = spawn(process.execPath, [join(import.meta.dirname, `${name}-provider.ts`)], {
-      env: { ...process.env, KUBECONFIG: kubeconfig, KUBECTL: binaryPath("kubernetes", "kubectl") },
-      stdio: ["ignore", "pipe", "inherit"],
-    });
-    this.#providers.push(provider);
-    for await (const line of createInterface({ input: provider.stdout })) return line;
-    throw new Error(`the provider ${name} ended before it listened`);
+  #install(name: string, command: string): void {
+    writeFileSync(join(this.#folder, name), `#!/bin/sh\nexec ${command} "$@"\n`, { mode: 0o755 });
   }
 
   /** Runs one of Pulumi's own commands on the project and the state of quorum's commands. */
@@ -85,14 +71,8 @@ cd node_modules/quorum/policy && exec node ${sdk("run-policy-pack")} "$1" .
   }
 
   stop(): void {
-    for (const provider of this.#providers) provider.kill();
     rmSync(this.#folder, { recursive: true });
   }
 }
 
-/** Whether the CLI would find Pulumi's own provider. */
-function isInstalled(name: ProviderName): boolean {
-  const plugins = join(process.env["PULUMI_HOME"] ?? join(homedir(), ".pulumi"), "plugins");
-  const installed = existsSync(plugins) && readdirSync(plugins).some((one) => one.startsWith(`resource-${name}-`));
-  return installed || findProgram(`pulumi-resource-${name}`) !== undefined;
-}
+const nodeScript = (file: string): string => `"${process.execPath}" "${join(import.meta.dirname, file)}"`;

@@ -1,0 +1,63 @@
+import { resolve } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import type { Provider } from "@pulumi/pulumi/provider/provider.js";
+import server from "@pulumi/pulumi/provider/server.js";
+import { contextHash } from "../../../../components/image/context-hash.ts";
+import { decode } from "../../../../src/engine/runtime/registration.ts";
+import { run } from "../../../../src/system/run.ts";
+
+/**
+ * Stands in for Pulumi's Docker provider, which cannot be built from a Go module: it builds and pushes a `docker.Image` with the Docker CLI.
+ * As the real one does, it adds a hash of the context to the inputs, and builds again if any input but the credentials has changed.
+ * The SDK's server declares no support for previews, so the engine builds nothing in them.
+ */
+interface Image {
+  readonly imageName: string;
+  readonly skipPush?: boolean;
+  readonly build: {
+    readonly context: string;
+    readonly dockerfile: string;
+    readonly platform: string;
+    readonly args: Readonly<Record<string, string>>;
+    readonly target?: string;
+    readonly network?: string;
+  };
+}
+
+type Properties = Record<string, unknown>;
+
+function imageOf(properties: Properties): Image {
+  const { imageName, skipPush = false, build } = decode(properties, [], []) as Image;
+  return { imageName, skipPush, build };
+}
+
+function withContextDigest(inputs: Properties): Properties {
+  const { context, dockerfile, platform } = imageOf(inputs).build;
+  const files = { context: resolve(context), dockerfile: resolve(dockerfile), platform, args: {} };
+  return { ...inputs, build: { ...(inputs["build"] as Properties), contextDigest: contextHash(files) } };
+}
+
+async function buildAndPush(inputs: Properties): Promise<Properties> {
+  const { imageName, skipPush, build } = imageOf(inputs);
+  const { context, dockerfile, platform, args, target, network } = build;
+  const flags = [
+    ...Object.entries({ tag: imageName, file: dockerfile, platform, target, network }),
+    ...Object.entries(args).map(([name, value]) => ["build-arg", `${name}=${value}`]),
+  ].flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}=${value}`]));
+  const id = (await run("docker", ["build", "--quiet", ...flags, context])).trim();
+  if (skipPush) return { ...inputs, repoDigest: id };
+  const digest = /digest: (sha256:\w+)/.exec(await run("docker", ["push", imageName]))?.[1];
+  if (digest === undefined) throw new Error(`docker push ${imageName} printed no digest`);
+  return { ...inputs, repoDigest: `${imageName.replace(/:[^:/]+$/, "")}@${digest}` };
+}
+
+const provider: Provider = {
+  version: "5.2.0",
+  check: (_urn, _olds, news: Properties) => Promise.resolve({ inputs: withContextDigest(news) }),
+  diff: (_id, _urn, olds: Properties, news: Properties) =>
+    Promise.resolve({ changes: !isDeepStrictEqual(imageOf(olds), imageOf(news)) }),
+  create: async (urn, inputs: Properties) => ({ id: urn, outs: await buildAndPush(inputs) }),
+  update: async (_id, _urn, _olds, news: Properties) => ({ outs: await buildAndPush(news) }),
+};
+
+await server.main(provider, process.argv.slice(2));
