@@ -98,7 +98,7 @@ export interface ClusterAccess {
   readonly context?: string;
   /**
    * Name of the cluster, with kubeadm: the kubeconfig is unknown in a preview that runs host steps again, and the provider would
-   * replace every object. For an existing cluster the provider compares the server and its CA, so a context can be renamed.
+   * replace every object. An existing cluster has none, so a context can be renamed.
    */
   readonly clusterIdentifier?: string;
 }

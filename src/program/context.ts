@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import * as k8s from "@pulumi/kubernetes";
+import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import {
   type ClusterAccess,
@@ -18,6 +18,7 @@ import { formatProblem, mapValues, problemAt, refuse, withoutKeys } from "../pla
 import { isOffline } from "../config/offline.ts";
 import { projectRoot, stateDir } from "../system/paths.ts";
 import { buildArgs } from "./build-args.ts";
+import { createProvider } from "./cluster/cluster-provider.ts";
 import { isShippedPage, pageContext, preparePage } from "./dashboards-page.ts";
 import { stateInContext } from "./state-in-context.ts";
 
@@ -56,18 +57,7 @@ export interface StackImages {
 export function openStack(config: StackConfig, stack: string, nodes?: LocalNodes): StackContext {
   checkBuildContexts(config);
   const cluster = new ControlPlane("control-plane", config.controlPlane);
-  const provider = new k8s.Provider(
-    "cluster",
-    {
-      ...cluster.access,
-      enableConfigMapMutable: true,
-      enableSecretMutable: true,
-      enableServerSideApply: true,
-      // The program's values take precedence over those of other field managers.
-      enablePatchForce: true,
-    },
-    { dependsOn: [cluster] },
-  );
+  const provider = createProvider(cluster);
   return {
     stack,
     config,

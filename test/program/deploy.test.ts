@@ -1,4 +1,4 @@
-import { beforeAll, describe, expect, it, vi } from "vitest";
+import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { runProgram } from "../support/run-program.ts";
 import type { Recording } from "../support/recorder.ts";
 import { runnableSections, type Sections } from "../support/stack-sections.ts";
@@ -254,6 +254,17 @@ describe("an existing cluster", () => {
     expect(recording.ofType("APIService")).toEqual([]);
     expect(recording.get("cluster", "pulumi:providers:kubernetes").inputs).toMatchObject({ context: "kind-kind" });
   });
+
+  it.each([undefined, "~/.kube/team"])(
+    "has no path of this machine in the state, with kubeconfig %s",
+    async (kubeconfig) => {
+      vi.stubEnv("KUBECONFIG", "/home/runner/kubeconfig");
+      onTestFinished(() => void vi.unstubAllEnvs());
+      const controlPlane = { mode: "existing", context: "team", kubeconfig };
+      const recording = await run("dev", true, { ...runnableSections("dev"), controlPlane });
+      expect(recording.get("cluster", "pulumi:providers:kubernetes").inputs["kubeconfig"]).toBe(kubeconfig);
+    },
+  );
 
   it("can have a node-local DNS cache, which every pod can query", async () => {
     const recording = await run("dev", true, {

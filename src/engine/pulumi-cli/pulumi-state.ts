@@ -75,9 +75,7 @@ export interface PulumiState {
 
 export function readPulumiState(exported: string): PulumiState {
   const { resources, isInterrupted } = parseState(exported);
-  const provider = resources.find(
-    ({ type, urn }) => type === "pulumi:providers:kubernetes" && !urn.includes("::default"),
-  );
+  const provider = findProvider(resources);
   return {
     isEmpty: resources.every(({ type }) => type === "pulumi:pulumi:Stack"),
     isStale: isInterrupted || resources.some(({ inputs }) => inputs?.["update"] === undoneAndStale),
@@ -85,6 +83,14 @@ export function readPulumiState(exported: string): PulumiState {
     context: plainText(provider?.inputs?.["context"]),
     images: resources.flatMap(readImage),
   };
+}
+
+/** The provider of the stack's own cluster: a program can have others. */
+function findProvider(resources: readonly StateResource[]): StateResource | undefined {
+  const providers = resources.filter(
+    ({ type, urn }) => type === "pulumi:providers:kubernetes" && !urn.includes("::default"),
+  );
+  return providers.find(({ urn }) => nameOf(urn) === "cluster") ?? providers[0];
 }
 
 function readImage({ type, inputs: given, outputs }: StateResource): BuiltImage[] {
@@ -159,6 +165,32 @@ export function withSshKey(exported: string, privateKey: string): object | undef
       : resource,
   );
   return withResources(all);
+}
+
+/** The keys of `quorum:controlPlane` for an existing cluster, as they are written. */
+interface ExistingAccess {
+  readonly context: string;
+  readonly kubeconfig?: string | undefined;
+}
+
+/**
+ * The state with the stack file's access to an existing cluster. A refresh and a destroy use the state's, which may be a renamed context,
+ * or the KUBECONFIG of another machine that an earlier release has stored.
+ *
+ * @returns undefined if the state has that access
+ */
+export function withClusterAccess(exported: string, { context, kubeconfig }: ExistingAccess): object | undefined {
+  const { resources, withResources } = parseState(exported);
+  const provider = findProvider(resources);
+  if (provider === undefined || nameOf(provider.urn) !== "cluster") return undefined;
+  const { inputs, outputs } = provider;
+  if (plainText(inputs?.["context"]) === context && plainText(inputs?.["kubeconfig"]) === kubeconfig) return undefined;
+  const changed = {
+    ...provider,
+    inputs: { ...inputs, context, kubeconfig },
+    outputs: { ...outputs, context, kubeconfig },
+  };
+  return withResources(resources.map((resource) => (resource === provider ? changed : resource)));
 }
 
 /** The state without Kubernetes objects; undefined if it has none. Providers stay, as the next `up` needs them. */

@@ -1,0 +1,29 @@
+import * as k8s from "@pulumi/kubernetes";
+import type * as pulumi from "@pulumi/pulumi";
+import type { ControlPlane } from "../../../components/control-plane/control-plane.ts";
+
+/**
+ * The provider of every object of a stack. Its inputs are in the shared state, so they have only what the stack file says.
+ *
+ * An existing cluster gets no `clusterIdentifier`. A new one would replace every object, and the old provider, which reads the same
+ * kubeconfig, would delete them from the new cluster.
+ */
+export function createProvider(cluster: ControlPlane): k8s.Provider {
+  // The SDK defaults `kubeconfig` to this machine's KUBECONFIG. Without the input, the provider reads that variable in each run.
+  const withoutDefault: pulumi.ResourceTransformation = ({ props, opts }) => ({
+    props: { ...props, kubeconfig: cluster.access.kubeconfig },
+    opts,
+  });
+  return new k8s.Provider(
+    "cluster",
+    {
+      ...cluster.access,
+      enableConfigMapMutable: true,
+      enableSecretMutable: true,
+      enableServerSideApply: true,
+      // The program's values take precedence over those of other field managers.
+      enablePatchForce: true,
+    },
+    { dependsOn: [cluster], transformations: [withoutDefault] },
+  );
+}
