@@ -24,6 +24,7 @@ import type { WithSecrets } from "../config/secret-keys.ts";
 import { withSecrets } from "../config/mark-secrets.ts";
 import { withLineNumbers } from "../config/stack-lines.ts";
 import type { ControlPlaneConfig } from "../config/by-cluster.ts";
+import { linkKubeconfig } from "../local/kubeconfig-link.ts";
 import { onLocalRelease } from "../local/local-kubernetes.ts";
 
 export { type Config, imageCatalog, parseConfig } from "../config/parse.ts";
@@ -68,6 +69,7 @@ export function loadConfig(found?: DetectedCluster): StackConfig {
   const parsed = withLineNumbers(() => parseConfig(raw, options));
   // A render must be the same on every machine.
   const config = offline ? parsed : onLocalRelease(parsed);
+  if (config.controlPlane.mode === "existing") linkKubeconfig(config.controlPlane.kubeconfig);
   const secret = withSecrets(withReceiverPorts(config), stored);
   return {
     ...secret,
@@ -87,6 +89,9 @@ export function encryptedValues(): string[] {
   const stored = storedConfig();
   return stored.secretSections.flatMap((section) => encryptedStrings(stored, section) ?? []).map(({ text }) => text);
 }
+
+/** The keys of the running stack whose values contain a secret. */
+export const secretKeys = (): string[] => Object.keys(pulumi.runtime.allConfig()).filter(isConfigSecret);
 
 /** Replaces the values of the running stack; those that were secret stay so. */
 export function overwriteConfig(values: Record<string, string>): void {

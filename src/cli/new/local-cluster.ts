@@ -3,6 +3,7 @@ import { basename, dirname, join, relative } from "node:path";
 import { imageCatalog } from "../../config/catalog.ts";
 import { servicePid } from "../../local/background-service.ts";
 import { balancerOf, clusterStateDir } from "../../local/cluster-project.ts";
+import { kubeconfigLink, linkKubeconfig } from "../../local/kubeconfig-link.ts";
 import { registryPort } from "../../local/local-registry.ts";
 import { readKubeconfig } from "../../local/tool-clusters.ts";
 import { catalogRelease } from "../../plan/images/index.ts";
@@ -27,7 +28,8 @@ export async function localCluster(): Promise<(ClusterChoice & { readonly stack:
   const context = (await readKubeconfig(file))["current-context"];
   if (context === undefined) return undefined;
   const isOwn = directory === stateDir;
-  const kubeconfig = isOwn ? relative(projectRoot, file) : file;
+  const kubeconfig = isOwn ? relative(projectRoot, file) : kubeconfigLink(stack);
+  linkKubeconfig(kubeconfig);
   const name = isOwn ? stack : `${stack} of ${dirname(directory)}`;
   return { stack: name, context, kubeconfig, registry, mirror: registry, isLocal: true };
 }

@@ -2,6 +2,7 @@ import { type ClusterRecordFile, recordOf } from "../../config/record-file.ts";
 import { encryptedOf, type ValuePath } from "../../config/encrypted.ts";
 import { type Config, parseConfig, parseValue } from "../../config/parse.ts";
 import { projectRoot, stateDir } from "../../system/paths.ts";
+import { linkKubeconfig } from "../../local/kubeconfig-link.ts";
 import { onLocalRelease } from "../../local/local-kubernetes.ts";
 import { reachDirectly } from "../../system/proxy.ts";
 import type { Workspace } from "../../system/files.ts";
@@ -92,6 +93,7 @@ export function parseValues({ values, secretKeys }: PulumiConfig): Config {
     recordOf(values),
   );
   const { controlPlane } = config;
+  if (controlPlane.mode === "existing") linkKubeconfig(controlPlane.kubeconfig);
   // Child processes such as kubectl or Pulumi must connect to these hosts directly, as no proxy can reach them.
   if (controlPlane.mode === "kubeadm" && controlPlane.local)
     reachDirectly(Object.values(controlPlane.hosts).map(({ address }) => address));
