@@ -42,9 +42,9 @@ jobs:
 
   dev:
     needs: check
-    if: vars.PULUMI_ORGANIZATION != ''
+    if: vars.PULUMI_ORGANIZATION != '' || vars.PULUMI_BACKEND_URL != ''
     uses: ./.github/workflows/reusable-deploy.yml
-    permissions: { contents: read, id-token: write }
+    permissions: { contents: read, id-token: write, pull-requests: read }
     with: { stacks: dev, environment: dev }
     secrets: inherit
 
@@ -52,6 +52,6 @@ jobs:
   prod:
     needs: dev
     uses: ./.github/workflows/reusable-deploy.yml
-    permissions: { contents: read, id-token: write }
+    permissions: { contents: read, id-token: write, pull-requests: read }
     with: { stacks: prod, environment: prod, images-from: dev }
     secrets: inherit

@@ -14,7 +14,7 @@ concurrency:
 
 jobs:
   drift:
-    if: vars.PULUMI_ORGANIZATION != ''
+    if: vars.PULUMI_ORGANIZATION != '' || vars.PULUMI_BACKEND_URL != ''
     strategy:
       fail-fast: false
       matrix:

@@ -29,9 +29,12 @@ on:
       REGISTRY_TOKEN:
       SSH_KEY:
       STACK_SECRETS:
+      PULUMI_CONFIG_PASSPHRASE:
+      BACKEND_CREDENTIALS:
       SIGNING_KEY:
 
-permissions: {}
+# The job has the permissions that its caller grants: `contents: read`, `id-token: write`, and for the label `pull-requests: read`.
+# If this file asked for the last one, GitHub would reject every caller that does not grant it.
 
 defaults:
   run:
@@ -49,9 +52,6 @@ jobs:
       run:
         working-directory: ${{ inputs.directory }}
     environment: ${{ inputs.environment }}
-    permissions:
-      contents: read
-      id-token: write
     # No up is cancelled: neither one that runs, which would leave a stack half changed, nor one that waits.
     concurrency:
       group: up-${{ inputs.environment }}
@@ -80,16 +80,30 @@ jobs:
           registry-token: ${{ secrets.REGISTRY_TOKEN }}
           ssh-key: ${{ secrets.SSH_KEY }}
           stack-secrets: ${{ secrets.STACK_SECRETS }}
+          passphrase: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
+          backend-credentials: ${{ secrets.BACKEND_CREDENTIALS }}
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         if: inputs.images-from != ''
         with:
           name: images-${{ inputs.images-from }}
           path: ${{ runner.temp }}/earlier
+      - name: Read the label of the merged pull request
+        id: label
+        run: |
+          url=$GITHUB_API_URL/repos/$GITHUB_REPOSITORY/commits/$GITHUB_SHA/pulls
+          if ! pulls=$(curl --silent --show-error --fail --retry 3 --max-time 60 --header "Authorization: Bearer $GITHUB_TOKEN" "$url"); then
+            echo "::notice::the label allow-empty-volumes cannot be read; the caller of this workflow must grant pull-requests: read"
+          elif jq --exit-status 'any(.[] | select(.merge_commit_sha == env.GITHUB_SHA) | .labels[]; .name == "allow-empty-volumes")' <<< "$pulls" > /dev/null; then
+            echo "allowed=true" >> "$GITHUB_OUTPUT"
+          fi
+        env:
+          GITHUB_TOKEN: ${{ github.token }}
       - name: Deliver
-        run: npx --no quorum deliver "$STACKS" --out "$RUNNER_TEMP/images.json" ${FROM:+--images-from "$RUNNER_TEMP/earlier/images.json"}
+        run: npx --no quorum deliver "$STACKS" --out "$RUNNER_TEMP/images.json" ${FROM:+--images-from "$RUNNER_TEMP/earlier/images.json"} ${ALLOWED:+--allow-empty-volumes}
         env:
           STACKS: ${{ inputs.stacks }}
           FROM: ${{ inputs.images-from }}
+          ALLOWED: ${{ steps.label.outputs.allowed }}
           QUORUM_SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:

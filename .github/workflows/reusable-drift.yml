@@ -25,6 +25,8 @@ on:
       REGISTRY_TOKEN:
       SSH_KEY:
       STACK_SECRETS:
+      PULUMI_CONFIG_PASSPHRASE:
+      BACKEND_CREDENTIALS:
 
 permissions: {}
 
@@ -70,6 +72,8 @@ jobs:
           registry-token: ${{ secrets.REGISTRY_TOKEN }}
           ssh-key: ${{ secrets.SSH_KEY }}
           stack-secrets: ${{ secrets.STACK_SECRETS }}
+          passphrase: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
+          backend-credentials: ${{ secrets.BACKEND_CREDENTIALS }}
       - name: Compare
         run: npx --no quorum drift "$STACKS"
         env:

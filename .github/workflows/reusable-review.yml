@@ -25,6 +25,8 @@ on:
       REGISTRY_TOKEN:
       SSH_KEY:
       STACK_SECRETS:
+      PULUMI_CONFIG_PASSPHRASE:
+      BACKEND_CREDENTIALS:
 
 permissions: {}
 
@@ -156,9 +158,16 @@ jobs:
           registry-token: ${{ secrets.REGISTRY_TOKEN }}
           ssh-key: ${{ secrets.SSH_KEY }}
           stack-secrets: ${{ secrets.STACK_SECRETS }}
+          passphrase: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
+          backend-credentials: ${{ secrets.BACKEND_CREDENTIALS }}
       - name: Preview, with the images that run
-        run: npx --no quorum preview --stack "$STACK" --images-from "$STACK" 2>&1 | tee "$RUNNER_TEMP/Preview of $STACK.txt"
+        id: preview
+        run: npx --no quorum preview --stack "$STACK" --images-from "$STACK" ${ALLOWED:+--allow-empty-volumes} 2>&1 | tee "$RUNNER_TEMP/Preview of $STACK.txt"
+        env:
+          ALLOWED: ${{ contains(github.event.pull_request.labels.*.name, 'allow-empty-volumes') && 'true' || '' }}
+      # A refusal fails the job, and the reviewer reads it in the comment.
       - name: Post the comment
+        if: ${{ !cancelled() && steps.preview.outcome != 'skipped' }}
         run: npx --no quorum github comment "$RUNNER_TEMP/Preview of $STACK.txt"
         env:
           GITHUB_TOKEN: ${{ github.token }}

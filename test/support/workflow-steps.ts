@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -25,7 +25,14 @@ export function stepScript(file: string, name: string): string {
   return script;
 }
 
-/** GitHub's API for the comments of pull request 12 and for environments, with the variables that lead a step to it. */
+/** The values that steps have written to GITHUB_ENV or GITHUB_OUTPUT. */
+export function writtenValues(file: string): Record<string, string> {
+  const text = existsSync(file) ? readFileSync(file, "utf8") : "";
+  const entries = text.matchAll(/^(\w+)(?:=(.*)|<<(\w+)\n([^]*?)\n\3)$/gm);
+  return Object.fromEntries([...entries].map(([, name = "", line, , lines]) => [name, line ?? lines ?? ""]));
+}
+
+/** GitHub's API for the comments of pull request 12, for environments, and for the merges `labelled` and `plain`, with the variables that lead a step to it. */
 export async function fakeGitHub(event: object = { pull_request: { number: 12 } }) {
   const comments: { id: number; body: string; user: { login: string } }[] = [];
   const writes: string[] = [];
@@ -34,6 +41,11 @@ export async function fakeGitHub(event: object = { pull_request: { number: 12 } 
     if (method !== "GET") writes.push(method);
     if (path === "pulls")
       return url.searchParams.get("head") === "fork:main" ? [{ number: 12, head: { sha: "latest" } }] : [];
+    if (/^commits\/\w+\/pulls$/.test(path))
+      return [
+        { merge_commit_sha: "labelled", labels: [{ name: "database" }, { name: "allow-empty-volumes" }] },
+        { merge_commit_sha: "plain", labels: [{ name: "database" }] },
+      ];
     if (path === "environments/prod-preview")
       return { protection_rules: [{ type: "wait_timer" }, { type: "required_reviewers" }] };
     if (path === "environments/test-preview") return { protection_rules: [] };

@@ -6,7 +6,7 @@ import { parseEnv } from "node:util";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { runProcess } from "../../src/system/process.ts";
 import { fakeProgram } from "../support/fake-program.ts";
-import { stepScript } from "../support/workflow-steps.ts";
+import { fakeGitHub, stepScript, writtenValues } from "../support/workflow-steps.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
 import { packageRoot } from "../../src/system/paths.ts";
 
@@ -68,6 +68,77 @@ it.each(["keys/id", "~/keys/id"])("the hosts' SSH key is written where the stack
   await takeKey(cwd, { HOME: cwd, KEY: "a key", FILE: file });
   expect(readFileSync(join(cwd, "keys/id"), "utf8")).toBe("a key\n");
   expect(statSync(join(cwd, "keys/id")).mode & 0o777).toBe(0o600);
+});
+
+/** Runs a step as GitHub does. @returns its result, with what later steps get from it */
+async function runStep(file: string, name: string, variables: Record<string, string>, cwd = temporaryDirectory()) {
+  const { env } = await fakeGitHub();
+  const script = stepScript(file, name);
+  const ended = await runProcess("bash", ["-eo", "pipefail", "-c", script], { cwd, env: { ...env, ...variables } });
+  return { ...ended, env: writtenValues(env.GITHUB_ENV), outputs: writtenValues(env.GITHUB_OUTPUT) };
+}
+
+describe("the login to a Pulumi backend", () => {
+  const logIn = (variables: Record<string, string>, project = "name: shop\n") => {
+    const cwd = temporaryDirectory();
+    writeFileSync(join(cwd, "Pulumi.yaml"), project);
+    return runStep("actions/login/action.yml", "Pulumi backend", variables, cwd);
+  };
+
+  it("gives later steps the bucket, its passphrase and its credentials, which it masks", async () => {
+    const [URL, PASSPHRASE] = ["s3://state?region=eu-west-1&awssdk=v2", " $(one)\ntwo "];
+    const CREDENTIALS = "AWS_ACCESS_KEY_ID=key\r\n\r\nAWS_SECRET_ACCESS_KEY=a%25\\b==\r\n";
+    expect(await logIn({ URL, PASSPHRASE, CREDENTIALS })).toEqual({
+      code: 0,
+      stdout: "::add-mask::key\n::add-mask::a%2525\\b==\n",
+      stderr: "",
+      outputs: { kind: "bucket" },
+      env: {
+        PULUMI_BACKEND_URL: URL,
+        PULUMI_CONFIG_PASSPHRASE: PASSPHRASE,
+        AWS_ACCESS_KEY_ID: "key",
+        AWS_SECRET_ACCESS_KEY: "a%25\\b==",
+      },
+    });
+  });
+
+  it.each<[string | undefined, Record<string, string>, string?]>([
+    [undefined, {}],
+    ["cloud", { ORGANIZATION: "acme" }],
+    ["bucket", { ORGANIZATION: "acme", URL: "s3://state" }],
+    ["bucket", {}, "name: shop\nbackend:\n  url: s3://state\n"],
+  ])("finds the backend %s for %j, and sets no empty passphrase", async (kind, variables, project) => {
+    const { code, outputs, env } = await logIn(variables, project);
+    expect([code, outputs["kind"], env["PULUMI_CONFIG_PASSPHRASE"]]).toEqual([0, kind, undefined]);
+  });
+
+  it("rejects credentials in another form without printing them", async () => {
+    const { code, stdout, stderr } = await logIn({ URL: "s3://state", CREDENTIALS: "aws_access_key_id = hidden" });
+    expect([code, stdout]).toEqual([
+      1,
+      expect.stringContaining("BACKEND_CREDENTIALS has a line that is not NAME=value"),
+    ]);
+    expect(stdout + stderr).not.toContain("hidden");
+  });
+});
+
+describe("the label allow-empty-volumes", () => {
+  const read = (variables: Record<string, string>) =>
+    runStep("workflows/reusable-deploy.yml", "Read the label of the merged pull request", variables);
+
+  it.each([
+    ["labelled", { allowed: "true" }],
+    ["plain", {}],
+    ["pushed", {}],
+  ])("counts only for the merge of its own pull request: %s", async (GITHUB_SHA, outputs) => {
+    const result = await read({ GITHUB_SHA });
+    expect([result.code, result.stdout, result.outputs]).toEqual([0, "", outputs]);
+  });
+
+  it("does not stop the delivery of a caller that cannot read it", async () => {
+    const { code, stdout, outputs } = await read({ GITHUB_SHA: "labelled", GITHUB_TOKEN: "other" });
+    expect([code, stdout, outputs]).toEqual([0, expect.stringContaining("must grant pull-requests: read"), {}]);
+  });
 });
 
 it("a run authenticates to the cluster with its own token, requested for that cluster's audience", async () => {

@@ -49,6 +49,8 @@ const workflow = (name: string) => {
 const jobs = [...workflows].flatMap(([file, { jobs: all }]) =>
   Object.entries(all).flatMap(([name, job]) => (job.uses === undefined ? [{ place: `${file} ${name}`, job }] : [])),
 );
+/** It has the permissions of its caller, as the callers of earlier releases grant fewer than today's. */
+const inheriting = "reusable-deploy.yml";
 const login = readFileSync(join(directory, "../actions/login/action.yml"), "utf8");
 const runs = (commands: RegExp) => jobs.filter(({ job }) => job.steps.some(({ run = "" }) => commands.test(run)));
 
@@ -77,6 +79,7 @@ describe("every job", () => {
   test("has a timeout and explicit permissions, and its workflow grants none", () => {
     for (const { place, job } of jobs) {
       expect(job["timeout-minutes"], place).toBeGreaterThan(0);
+      if (place === `${inheriting} deploy`) continue;
       expect(Object.keys(job.permissions).length, place).toBeGreaterThan(0);
       expect(
         Object.entries(job.permissions).filter(
@@ -87,7 +90,7 @@ describe("every job", () => {
       ).toEqual(place === "deliver-gitops.yml render" ? [["contents", "write"]] : []);
     }
     for (const [name, { permissions, concurrency }] of workflows) {
-      expect(permissions).toEqual({});
+      expect(permissions).toEqual(name === inheriting ? undefined : {});
       if (!name.startsWith("reusable-")) expect(concurrency.group).not.toBe("");
     }
   });
@@ -184,6 +187,23 @@ describe("permissions", () => {
         place,
       ).toContain("./.github/actions/login");
     }
+  });
+
+  test("a delivery asks for no permission that an earlier caller lacks, and writes nothing to the repository", () => {
+    expect(workflow(inheriting).jobs["deploy"]).not.toHaveProperty("permissions");
+    const callers = Object.values(workflow("deliver.yml").jobs).filter(({ uses }) => uses?.endsWith(inheriting));
+    const granted = { contents: "read", "id-token": "write", "pull-requests": "read" };
+    expect(callers.map(({ permissions }) => permissions)).toEqual([granted, granted]);
+  });
+
+  test("each job that opens a state gives the login its passphrase and credentials; an ephemeral stack gets none", () => {
+    const given = ({ job }: (typeof jobs)[number]) => {
+      const inputs = job.steps.find(({ uses }) => uses === "./.github/actions/login")?.with;
+      return [inputs?.["passphrase"], inputs?.["backend-credentials"]];
+    };
+    const secrets = ["${{ secrets.PULUMI_CONFIG_PASSPHRASE }}", "${{ secrets.BACKEND_CREDENTIALS }}"];
+    expect(runs(/quorum (preview|deliver|drift) /).map(given)).toEqual([secrets, secrets, secrets]);
+    expect(runs(/quorum ephemeral /).map(given)).toEqual([[undefined, undefined]]);
   });
 
   test("manifests for a GitOps tool are committed after the checks, without access to a cluster", () => {

@@ -12,6 +12,9 @@ inputs:
   registry-token: { description: "The secret REGISTRY_TOKEN, for the variables REGISTRY and REGISTRY_USER." }
   ssh-key: { description: "The secret SSH_KEY, for stacks with their own hosts." }
   stack-secrets: { description: "The secret STACK_SECRETS: the lines of .quorum/secrets.STACK.yaml." }
+  passphrase: { description: "The secret PULUMI_CONFIG_PASSPHRASE, for the state in a bucket." }
+  backend-credentials:
+    { description: "The secret BACKEND_CREDENTIALS: the variables for that bucket, as lines of NAME=value." }
 
 runs:
   using: composite
@@ -56,22 +59,55 @@ runs:
       env:
         KEY: ${{ inputs.ssh-key }}
         FILE: ${{ fromJSON(inputs.variables).SSH_KEY_FILE }}
-    # With the variable PULUMI_ORGANIZATION, the commands run `pulumi up` and `pulumi preview`, with a token for this run alone. The team of
-    # PULUMI_DEV_TEAM can read only the stack dev.
+    # With a backend, the commands run `pulumi up` and `pulumi preview`. A bucket is named by the variable PULUMI_BACKEND_URL or by `backend`
+    # in Pulumi.yaml, and Pulumi Cloud by the variable PULUMI_ORGANIZATION.
+    - name: Pulumi backend
+      id: backend
+      if: inputs.purpose != 'ephemeral'
+      shell: bash
+      working-directory: ${{ inputs.directory }}
+      run: |
+        keep() { printf '%s<<END_OF_VALUE\n%s\nEND_OF_VALUE\n' "$1" "$2" >> "$GITHUB_ENV"; }
+        if [ -n "$URL" ]; then
+          keep PULUMI_BACKEND_URL "$URL"
+          echo "kind=bucket" >> "$GITHUB_OUTPUT"
+        elif [ -n "$ORGANIZATION" ]; then
+          echo "kind=cloud" >> "$GITHUB_OUTPUT"
+        elif grep -qs '^backend:' Pulumi.yaml; then
+          echo "kind=bucket" >> "$GITHUB_OUTPUT"
+        fi
+        [ -z "$PASSPHRASE" ] || keep PULUMI_CONFIG_PASSPHRASE "$PASSPHRASE"
+        while read -r line; do
+          [ -n "$line" ] || continue
+          if [[ ! $line =~ ^[A-Za-z_][A-Za-z0-9_]*=. ]]; then
+            echo "::error::the secret BACKEND_CREDENTIALS has a line that is not NAME=value; write one variable on each line"
+            exit 1
+          fi
+          # GitHub masks each line of a secret, but not a part of a line. In its commands, % is an escape character.
+          value=${line#*=}
+          echo "::add-mask::${value//%/%25}"
+          keep "${line%%=*}" "$value"
+        done <<< "${CREDENTIALS//$'\r'/}"
+      env:
+        URL: ${{ fromJSON(inputs.variables).PULUMI_BACKEND_URL }}
+        ORGANIZATION: ${{ fromJSON(inputs.variables).PULUMI_ORGANIZATION }}
+        PASSPHRASE: ${{ inputs.passphrase }}
+        CREDENTIALS: ${{ inputs.backend-credentials }}
+    # The token is for this run alone. The team of PULUMI_DEV_TEAM can read only the stack dev.
     - name: Pulumi Cloud
-      if: fromJSON(inputs.variables).PULUMI_ORGANIZATION && inputs.purpose != 'ephemeral'
+      if: steps.backend.outputs.kind == 'cloud'
       uses: pulumi/auth-actions@141415910c3beb54e03b48e9057c204c97b956f2 # v2.1.0
       with:
         organization: ${{ fromJSON(inputs.variables).PULUMI_ORGANIZATION }}
         requested-token-type: urn:pulumi:token-type:access_token:${{ inputs.purpose == 'preview' && inputs.stacks == 'dev' && fromJSON(inputs.variables).PULUMI_DEV_TEAM && 'team' || 'organization' }}
         scope: ${{ inputs.purpose == 'preview' && inputs.stacks == 'dev' && fromJSON(inputs.variables).PULUMI_DEV_TEAM && format('team:{0}', fromJSON(inputs.variables).PULUMI_DEV_TEAM) || '' }}
     - name: Pulumi CLI
-      if: fromJSON(inputs.variables).PULUMI_ORGANIZATION && inputs.purpose != 'ephemeral'
+      if: steps.backend.outputs.kind != ''
       uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
       with:
         pulumi-version: 3.270.0
     - name: Pulumi's organization
-      if: fromJSON(inputs.variables).PULUMI_ORGANIZATION && inputs.purpose != 'ephemeral'
+      if: steps.backend.outputs.kind == 'cloud'
       shell: bash
       run: pulumi login && pulumi org set-default "$ORGANIZATION"
       env:

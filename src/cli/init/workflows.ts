@@ -123,6 +123,7 @@ function callers({ stacks, template, branch, uses, inputs }: Repository): Record
       "REGISTRY_TOKEN",
       "SSH_KEY",
       "STACK_SECRETS",
+      ...(workflow === "ephemeral" ? [] : ["PULUMI_CONFIG_PASSPHRASE", "BACKEND_CREDENTIALS"]),
       ...(workflow === "deploy" ? ["SIGNING_KEY"] : []),
     ];
     const target = uses(workflow);
@@ -151,7 +152,7 @@ function callers({ stacks, template, branch, uses, inputs }: Repository): Record
     return job(
       name,
       "deploy",
-      reads,
+      `${reads}, pull-requests: read`,
       { stacks: own.join(" "), environment: name, ...(before && { "images-from": before }) },
       before,
     );
