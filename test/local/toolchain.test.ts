@@ -11,8 +11,10 @@ const names = Object.keys(parts) as ToolchainPartName[];
 
 describe("the toolchain's components", () => {
   test.each(names)("%s is pinned to a release, and its binaries are among its tools", (name) => {
-    // For Istio the module proxy has only commits, and none of them is a release commit.
-    const release = parts[name].module === "istio.io/istio" ? /^v0\.0\.0-\d{14}-[0-9a-f]{12}$/ : /^v\d+\.\d+\.\d+$/;
+    // For Istio and Pulumi's provider the module proxy has only commits, and none of them is a release commit.
+    const release = /^istio\.io\/istio$|pulumi-kubernetes/.test(parts[name].module)
+      ? /^v\d\.0\.0-\d{14}-[0-9a-f]{12}$/
+      : /^v\d+\.\d+\.\d+$/;
     expect(partVersion(name, false)).toMatch(release);
     const pins = readFileSync(join(partDirectory(name, false), "go.mod"), "utf8");
     for (const path of Object.values(parts[name].binaries)) expect(pins).toContain(path);
@@ -28,8 +30,8 @@ describe("the toolchain's components", () => {
       ]),
     );
   };
-  // Components of the previous minor version use the libraries of their time; these two are built only for soak tests.
-  const own = ["traefik", "kustomize-controller"];
+  // Components of the previous minor version use the libraries of their time; these are built only for soak tests.
+  const own = ["traefik", "kustomize-controller", "pulumi-kubernetes"];
   const withLibraries = names.filter(
     (name) => librariesOf(name).has("k8s.io/client-go") && !name.endsWith("-previous") && !own.includes(name),
   );

@@ -28,6 +28,8 @@ export interface ToolchainPart {
   readonly packages?: readonly string[];
   /** Linker flags that set the binary's version. */
   readonly versionFlags?: (version: string) => string;
+  /** Generated packages that are so large that optimizing them would take most of the build. */
+  readonly unoptimized?: string;
   /** Go files of a custom main package, next to its go.mod. */
   readonly sources?: readonly string[];
   /** Modules that are built with some files replaced or edited. */
@@ -54,6 +56,8 @@ const controlPlane = kubernetesPart(
   ["kubernetes-node", "kubernetes-server"],
   ...["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"],
 );
+
+const kubernetesProvider = "github.com/pulumi/pulumi-kubernetes/provider/v4";
 
 const namedByKubeadm = "the one that kubeadm of this Kubernetes names";
 
@@ -427,6 +431,21 @@ export const parts = {
     module: "github.com/pulumi/pulumi/pkg/v3",
     binaries: { pulumi: "github.com/pulumi/pulumi/pkg/v3/cmd/pulumi" },
     versionFlags: (version) => `-X github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=${version}`,
+  },
+  // Pulumi's Kubernetes provider, for the soak tests. Its module lacks the compacted copies of the two files that it embeds.
+  "pulumi-kubernetes": {
+    module: kubernetesProvider,
+    held: "it is the newest commit that the Go proxy serves; the provider's tags do not name its module",
+    binaries: { "pulumi-resource-kubernetes": `${kubernetesProvider}/cmd/pulumi-resource-kubernetes` },
+    versionFlags: () => `-X ${kubernetesProvider}/pkg/version.Version=v4.24.1`,
+    unoptimized: "github.com/pulumi/pulumi-kubernetes/sdk/v4/...",
+    patches: [
+      {
+        module: kubernetesProvider,
+        files: {},
+        deletions: { "cmd/pulumi-resource-kubernetes/main.go": "-embed(?=\\.json)" },
+      },
+    ],
   },
   helm: {
     module: "helm.sh/helm/v3",

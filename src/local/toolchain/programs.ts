@@ -240,6 +240,7 @@ async function buildPart(name: ToolchainPartName, work: string, report: Log): Pr
     writeFileSync(logFile, "");
     const flags = [
       ...compilerFlags(),
+      ...(part.unoptimized === undefined ? [] : [`-gcflags=${part.unoptimized}=-dwarf=false -l -N`]),
       ...(part.tags === undefined ? [] : ["-tags", part.tags]),
       ...(part.patches === undefined
         ? []
