@@ -23,8 +23,8 @@ export interface Run {
   readonly engine?: StackEngine;
   /** Set by `checkHosts`, unless the stack uses an existing cluster. */
   readonly hosts?: HostCheck;
-  /** Set by `rollback`: the release that it restores, with the configuration that results. */
-  readonly restores?: Release;
+  /** Set if the app is that of a release instead of the checkout's: what the new release records. */
+  readonly restores?: Pick<Release, "commit" | "config" | "rollbackTo">;
   /** Set by `apply`. */
   readonly outputs?: Outputs;
   readonly summary?: Counts | undefined;
@@ -71,7 +71,8 @@ function clusterOf(stack: Stack): string {
   return instead === undefined ? "" : ` on context ${instead}`;
 }
 
-export async function runSteps(run: Run, steps: readonly Step[]): Promise<Run> {
-  for (const step of steps) run = (await step(run)) ?? run;
+/** @param steps with `false` for each one that does not apply */
+export async function runSteps(run: Run, steps: readonly (Step | false)[]): Promise<Run> {
+  for (const step of steps) if (step !== false) run = (await step(run)) ?? run;
   return run;
 }

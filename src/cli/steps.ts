@@ -12,19 +12,21 @@ import { requiredImages } from "../plan/features/index.ts";
 import { accessHints, withBalancedUrls } from "./access-hints.ts";
 import { withMigrationLogs } from "./app/migration-logs.ts";
 import { waitForCertificates } from "./certificates.ts";
+import { formatExisting, reportExisting } from "./control-plane/existing-report.ts";
 import { compareHosts } from "./control-plane/host-check.ts";
+import type { DeployHooks } from "./deploy-stack.ts";
 import { refuseDelivered } from "./gitops/refuse-delivered.ts";
 import { openStackCluster } from "./open-cluster.ts";
 import { engineOf, openEngine } from "./open-engine.ts";
 import { dataLossPrompt } from "./options/data-loss-prompt.ts";
 import { outputLines } from "./output.ts";
 import { recordRelease } from "./releases/record-release.ts";
-import type { Run, Step } from "./run.ts";
+import type { Run } from "./run.ts";
 import { withoutKeys } from "../plan/util/index.ts";
-import { isTerminal } from "../system/progress.ts";
+import { isConcise, isTerminal } from "../system/progress.ts";
 
 /*
- * The steps that several commands share, in the order in which commands/up.ts lists them.
+ * The steps of a deployment. deploy-stack.ts has their order.
  */
 
 /**
@@ -83,26 +85,36 @@ export function printHostDifferences({ hosts, log }: Run): void {
   for (const line of hosts?.differences ?? []) log(line);
 }
 
-/** After a handover to a GitOps tool, the direct engine still updates images and hosts. The Pulumi CLI cannot skip the objects. */
-export async function checkHandover(run: Run): Promise<void> {
-  if (!(await usesDirectEngine(run))) await refuseDelivered(run.stack, (tool) => deliveryFix(run.stack.name, tool));
+/**
+ * After a handover to a GitOps tool, the direct engine still updates images and hosts. The Pulumi CLI cannot skip the objects, and `dev`
+ * is of no use without them.
+ */
+export async function checkHandover(run: Run, isDev = false): Promise<void> {
+  const { name } = run.stack;
+  const forDev = `it would revert each change of dev; use another stack, or npx quorum handover quorum --stack ${name}`;
+  if (isDev || !(await usesDirectEngine(run)))
+    await refuseDelivered(run.stack, (tool) => (isDev ? forDev : deliveryFix(name, tool)));
 }
 
 /** The engine mirrors and builds images, enforces the policy, runs the host steps, applies the objects and waits for them. */
-export async function apply(run: Run, options: Partial<UpOptions> = {}): Promise<Run> {
-  const engine = await openEngine(run, dataLossPrompt("up", run.options, run.log));
+export async function apply(
+  run: Run,
+  options: Partial<UpOptions>,
+  { openDevEngine, pulumiUp }: Pick<DeployHooks, "openDevEngine" | "pulumiUp">,
+): Promise<Run> {
+  const engine =
+    pulumiUp ?? (await (openDevEngine?.(run) ?? openEngine(run, dataLossPrompt("up", run.options, run.log))));
+  const up = (onRollout?: UpOptions["onRollout"]) =>
+    engine.up({
+      mirrorImages: async () => (await import("./images/mirror-images.ts")).mirrorImages(run),
+      beforeHostSteps: async () => run.hosts?.beforeSteps(),
+      onRollout,
+      ...options,
+    });
   const { outputs, summary } = await withMigrationLogs(run, () =>
-    recordRelease(run, (onRollout) => engine.up({ ...upHooks(run), onRollout, ...options })),
+    openDevEngine === undefined ? recordRelease(run, up) : up(),
   );
   return { ...run, outputs, summary };
-}
-
-/** What an engine calls during `up`, as only it knows when. */
-export function upHooks(run: Run): UpOptions {
-  return {
-    mirrorImages: async () => (await import("./images/mirror-images.ts")).mirrorImages(run),
-    beforeHostSteps: async () => run.hosts?.beforeSteps(),
-  };
 }
 
 /** Adds the URLs that the cluster's load balancers report to the outputs. Those of local hosts are known in advance. */
@@ -120,8 +132,15 @@ export function printOutputs({ outputs = {}, log }: Run): void {
   for (const line of outputLines({ ...shown, portForward, urls })) log(line);
 }
 
-export async function printAccessHints({ stack, log }: Run): Promise<void> {
+/** Reports on a cluster that quorum does not manage, and on how to reach services that have no address there. */
+export async function printExistingCluster({ stack, log }: Run): Promise<void> {
+  if (stack.config().controlPlane.mode !== "existing") return;
   const { config, kubectl } = await openStackCluster(stack);
+  const rows = await reportExisting(config, kubectl);
+  if (!isConcise()) log(formatExisting(rows, "text"));
+  else
+    for (const { what, found, warning } of rows)
+      if (warning !== undefined) log(`warning: ${what}: ${found}; ${warning}`);
   for (const line of await accessHints(config, kubectl)) log(line);
 }
 
@@ -143,19 +162,6 @@ export async function verifyCertificates(run: Run): Promise<void> {
   const { config, kubectl } = await openStackCluster(run.stack);
   await waitForCertificates(kubectl, config, run.stack.name, Math.min(run.options.timeoutSeconds, 180), run.log);
 }
-
-/** The steps of `up` that `start` and the operations on the control plane run too. */
-export const deploySteps: readonly Step[] = [
-  fillLocalRegistry,
-  ensureOwner,
-  printEngine,
-  verifySignatures,
-  checkHosts,
-  printHostDifferences,
-  checkHandover,
-  apply,
-  printRemainingDifferences,
-];
 
 export function hasLocalHosts({ stack }: Run): boolean {
   const { controlPlane } = stack.config();

@@ -8,3 +8,14 @@ export function asRollback(values: Readonly<Record<string, unknown>>): Record<st
 export function isRollback(values: Readonly<Record<string, string>>): boolean {
   return values[key] === "true";
 }
+
+const keepsJobsKey = "quorum-run:keepsJobs";
+
+/** Like `asRollback`, for the release that runs: the one-off Jobs that exist stay as they are, instead of being suspended. */
+export function keepingJobs(values: Readonly<Record<string, unknown>>): Record<string, unknown> {
+  return { ...asRollback(values), [keepsJobsKey]: "true" };
+}
+
+export function keepsJobs(values: Readonly<Record<string, string>>): boolean {
+  return values[keepsJobsKey] === "true";
+}

@@ -13,8 +13,9 @@ interface JobProps {
  * would delete those that have run, and the next `up` would run them again.
  *
  * @param jobs the names in `quorum:jobs`
+ * @param onlyNew whether Jobs that exist stay as they are
  */
-export function suspendJobs(jobs: readonly string[]): pulumi.ResourceTransformation {
+export function suspendJobs(jobs: readonly string[], onlyNew = false): pulumi.ResourceTransformation {
   return ({ type, props, opts }) => {
     // A Job whose changes are ignored would never be resumed.
     if (type !== "kubernetes:batch/v1:Job" || opts.ignoreChanges?.includes("spec") === true) return undefined;
@@ -23,6 +24,10 @@ export function suspendJobs(jobs: readonly string[]): pulumi.ResourceTransformat
     // Pulumi's provider would wait until the Job has completed.
     const annotations = change(metadata.annotations ?? {}, (given) => ({ ...given, "pulumi.com/skipAwait": "true" }));
     const suspended = change(spec, (given) => ({ ...given, suspend: true }));
-    return { props: { ...props, metadata: { ...metadata, annotations }, spec: suspended }, opts };
+    const ignoreChanges = [...(opts.ignoreChanges ?? []), ...(onlyNew ? ["spec.suspend", "metadata.annotations"] : [])];
+    return {
+      props: { ...props, metadata: { ...metadata, annotations }, spec: suspended },
+      opts: { ...opts, ignoreChanges },
+    };
   };
 }

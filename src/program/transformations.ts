@@ -12,7 +12,7 @@ import { markSecrets } from "./mark-secrets.ts";
 import type { CreatedServices } from "./outputs.ts";
 import type { ObjectPatches } from "./patches.ts";
 import { meshExclusions } from "./traffic.ts";
-import { isRollback } from "../config/rollback-run.ts";
+import { isRollback, keepsJobs } from "../config/rollback-run.ts";
 import { suspendJobs } from "./suspend-jobs.ts";
 
 interface TransformationInputs {
@@ -29,7 +29,8 @@ export function objectTransformations(
   const { stack, config, detected } = context;
   return [
     services.collect,
-    isRollback(pulumi.runtime.allConfig()) && suspendJobs(Object.keys(config.jobs)),
+    isRollback(pulumi.runtime.allConfig()) &&
+      suspendJobs(Object.keys(config.jobs), keepsJobs(pulumi.runtime.allConfig())),
     // Before the labels, so that no patch can remove those that the stack finds its objects with.
     patches.transform,
     labelObjects(stack, config.owner),

@@ -18,11 +18,12 @@ import { queryHosts } from "../control-plane/run-operation.ts";
 import { forgetHostKey } from "../../system/host-keys.ts";
 import { printLine } from "../output.ts";
 import { executeOperation, type OperationContext } from "../control-plane/operation-context.ts";
+import { checkRunningApp, deployRunningApp } from "../control-plane/keep-app.ts";
 import { recover } from "../control-plane/recover.ts";
 import { resize } from "../control-plane/resize.ts";
 import { restart } from "../control-plane/restart.ts";
-import { createRun, runSteps } from "../run.ts";
-import { deploySteps, fillLocalRegistry } from "../steps.ts";
+import { createRun } from "../run.ts";
+import { fillLocalRegistry } from "../steps.ts";
 import { upgrade } from "../control-plane/upgrade.ts";
 
 interface Action {
@@ -36,7 +37,7 @@ interface Action {
 
 const actions: Readonly<Record<string, Action>> = {
   endpoint: { usage: "endpoint", words: 0, options: ["existing", "yes"], run: changeEndpoint },
-  renew: { usage: "renew", words: 0, run: renew },
+  renew: { usage: "renew", words: 0, options: ["existing", "yes"], run: renew },
   replace: { usage: "replace HOST", words: 1, options: ["existing", "yes"], run: replace },
   resize: {
     usage: "resize [--dead HOST,…] [--volumes refuse|abandon]",
@@ -56,7 +57,12 @@ const actions: Readonly<Record<string, Action>> = {
     options: ["from", "key", "dead", "member", "existing", "yes"],
     run: recover,
   },
-  upgrade: { usage: "upgrade VERSION", words: 1, run: (context, [version = ""]) => upgrade(context, version) },
+  upgrade: {
+    usage: "upgrade VERSION",
+    words: 1,
+    options: ["existing", "yes"],
+    run: (context, [version = ""]) => upgrade(context, version),
+  },
 };
 
 /** Host operations that `up` must not perform automatically. Each prints its steps first; `--show` stops there. */
@@ -90,22 +96,23 @@ async function changeEndpoint(context: OperationContext): Promise<void> {
   const { plan, settings, options, steps } = context;
   const found = await presentCluster(settings, plan);
   const previous = previousEndpoint(plan, found);
+  if (previous !== undefined) refuse("the change of the endpoint", endpointProblems(steps, found, previous));
+  await checkRunningApp(context);
   if (previous !== undefined) {
-    refuse("the change of the endpoint", endpointProblems(steps, found, previous));
-    // A load balancer on local hosts pulls its images before `up` would provide them.
+    // A load balancer on local hosts pulls its images before the deployment would provide them.
     if (!options.show) await fillLocalRegistry(context);
     if (!(await executeOperation(endpointOperation(steps, found, previous), context))) return;
   }
-  // Also without a change: an earlier run may have ended during its `up`.
-  if (!options.show) await runSteps(context, deploySteps);
+  // Also without a change: an earlier run may have ended during its deployment.
+  if (!options.show) await deployRunningApp(context);
   printLine(`cluster ${plan.clusterName} has the endpoint ${plan.endpoint}`);
 }
 
 async function renew(context: OperationContext): Promise<void> {
-  if (await executeOperation(renewOperation(context.plan, context.steps.settings), context))
-    printLine(
-      "the control plane's certificates are renewed, except for its CAs; run up, so that the stack uses the administrator's new kubeconfig",
-    );
+  await checkRunningApp(context);
+  if (!(await executeOperation(renewOperation(context.plan, context.steps.settings), context))) return;
+  printLine("the control plane's certificates are renewed, except for its CAs; updating the stack's kubeconfig");
+  await deployRunningApp(context);
 }
 
 async function replace(context: OperationContext, [name = ""]: readonly string[]): Promise<void> {
@@ -114,13 +121,14 @@ async function replace(context: OperationContext, [name = ""]: readonly string[]
   const host = machinesOf(plan).find((each) => each.name === name);
   if (host === undefined) return;
   const operation = replaceOperation(settings.controlPlane, plan, host);
+  await checkRunningApp(context);
   const [found] = options.show ? [] : await queryHosts([name], settings);
   if (found !== undefined && isJoining(plan, host, found)) {
-    printLine(`an earlier run has started to add ${name} at ${host.address}; up continues with that`);
+    printLine(`an earlier run has started to add ${name} at ${host.address}; this run continues with that`);
   } else if (await executeOperation(operation, context)) {
     forgetHostKey(workspace, host.sshAddress ?? host.address, settings.controlPlane.ssh.port);
-    printLine(`${name} is removed; up adds the new machine at ${host.address}`);
+    printLine(`${name} is removed; adding the new machine at ${host.address}`);
   } else if (options.show) return;
-  // After an interruption during `up`, the member responds and nothing is left to remove, but `up` still has to finish.
-  await runSteps(context, deploySteps);
+  // After an interruption of the deployment, the member responds and nothing is left to remove, but that still has to finish.
+  await deployRunningApp(context);
 }

@@ -1,6 +1,8 @@
 import { resolve } from "node:path";
 import type { LiveImages } from "../../engine/direct/index.ts";
 import type { Config } from "../../config/parse.ts";
+import type { UpOptions } from "../../engine/engine.ts";
+import type { Evaluation } from "../../engine/session/session.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { minReadySeconds } from "../../plan/services/index.ts";
@@ -10,20 +12,16 @@ import { pause } from "../../system/process.ts";
 import { withBalancedUrls } from "../access-hints.ts";
 import { followMembers, linePrinter } from "../app/follow-logs.ts";
 import { membersOf } from "../app/live-app.ts";
-import { withMigrationLogs } from "../app/migration-logs.ts";
 import { PodLogs } from "../app/pod-logs.ts";
-import { refuseDelivered } from "../gitops/refuse-delivered.ts";
+import { deployStack } from "../deploy-stack.ts";
 import { watchDirectories } from "../images/watch-directories.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import { keepEngine, openSession } from "../open-engine.ts";
 import { dataLossPrompt } from "../options/data-loss-prompt.ts";
-import { chooseCluster } from "../options/choose-cluster.ts";
 import { readOptions } from "../options/options.ts";
 import { outputLines, printLine } from "../output.ts";
 import { showProgress } from "../progress/show-progress.ts";
-import { guardEphemeral } from "../releases/ephemeral-guard.ts";
-import { createRun, type Run, runSteps } from "../run.ts";
-import * as steps from "../steps.ts";
+import { createRun, type Run } from "../run.ts";
 
 /** An editor writes several files for one change. */
 const settleMilliseconds = 50;
@@ -33,38 +31,29 @@ export async function dev(argv: string[]): Promise<number> {
   // Only the direct engine can update one image without planning the whole stack.
   const options = readOptions("dev", argv);
   using _progress = showProgress(options);
-  await runSteps(createRun({ ...options, engine: "direct" }, printLine, printLine), [
-    chooseCluster,
-    guardEphemeral,
-    refuseHandedOver,
-    steps.fillLocalRegistry,
-    steps.ensureOwner,
-    keepEngine,
-    steps.verifySignatures,
-    steps.checkHosts,
-    steps.printHostDifferences,
-    applyAndWatch,
-  ]);
-  return 0;
-}
-
-function refuseHandedOver({ stack }: Run): Promise<void> {
-  const handBack = `npx quorum handover quorum --stack ${stack.name}`;
-  return refuseDelivered(stack, () => `it would revert each change of dev; use another stack, or ${handBack}`);
-}
-
-async function applyAndWatch(run: Run): Promise<void> {
-  const { options, stack, log } = run;
   const [{ buildDirectories, DirectEngine, LiveImages }, { openCluster }] = await Promise.all([
     import("../../engine/direct/index.ts"),
     import("../../engine/session/session.ts"),
   ]);
   const since = new Date();
-  const confirm = dataLossPrompt("up", options, log);
-  const engine = new DirectEngine({ ...(await openSession(run)), confirm, isDev: true });
-  const { outputs, evaluation } = await withMigrationLogs(run, () => engine.up(steps.upHooks(run)));
-  const directories = buildDirectories(evaluation);
-  if (directories.length === 0 || evaluation.cluster === undefined)
+  let evaluation: Evaluation | undefined;
+  const openDevEngine = async (run: Run) => {
+    await keepEngine(run);
+    const confirm = dataLossPrompt("up", options, run.log);
+    const engine = new DirectEngine({ ...(await openSession(run)), confirm, isDev: true });
+    return {
+      up: async (hooks: UpOptions) => {
+        const result = await engine.up(hooks);
+        evaluation = result.evaluation;
+        return result;
+      },
+    };
+  };
+  const started = createRun({ ...options, engine: "direct" }, printLine, printLine);
+  const run = await deployStack(started, { from: "checkout" }, { isStage: true, openDevEngine });
+  const { stack, outputs = {}, log } = run;
+  const directories = evaluation === undefined ? [] : buildDirectories(evaluation);
+  if (directories.length === 0 || evaluation?.cluster === undefined)
     throw new Error(
       `stack ${stack.name} builds no image, so there is nothing to watch; add your app's directory to quorum:images.builds`,
     );
@@ -79,6 +68,7 @@ async function applyAndWatch(run: Run): Promise<void> {
   });
   await watch(directories, live).finally(() => stopped.abort());
   await showing;
+  return 0;
 }
 
 /** Of the services whose code the user edits; a database's log would drown theirs. */

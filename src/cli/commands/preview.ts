@@ -1,13 +1,11 @@
 import { driftLines } from "../../plan/control-plane/index.ts";
 import { queryStack, clusterJson } from "../control-plane/query-cluster.ts";
+import { appOf, resolveApp } from "../deploy-stack.ts";
 import { previewPins } from "../images/pin-tags.ts";
 import { openEngine } from "../open-engine.ts";
-import { chooseCluster } from "../options/choose-cluster.ts";
 import { readOptions } from "../options/options.ts";
 import { printLine, printToStderr } from "../output.ts";
 import { showProgress } from "../progress/show-progress.ts";
-import { guardEphemeral } from "../releases/ephemeral-guard.ts";
-import { promoteImages } from "../releases/promote.ts";
 import { createRun, type Run, runSteps } from "../run.ts";
 import { printEngine } from "../steps.ts";
 
@@ -18,14 +16,8 @@ export async function preview(argv: string[]): Promise<number> {
     throw new Error("--expect-no-changes cannot be combined with --json; read its summary instead");
   const log = options.json ? printToStderr : printLine;
   using _progress = showProgress(options);
-  await runSteps(createRun(options, log, log), [
-    chooseCluster,
-    guardEphemeral,
-    promoteImages,
-    previewPins,
-    printEngine,
-    printChanges,
-  ]);
+  const run = await resolveApp(createRun(options, log, log), appOf(options));
+  await runSteps(run, [previewPins, printEngine, printChanges]);
   return 0;
 }
 

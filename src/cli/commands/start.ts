@@ -3,22 +3,22 @@ import { exposuresOf } from "../../config/exposures.ts";
 import { parts } from "../../plan/catalog/index.ts";
 import { type Config, imageCatalog } from "../../config/parse.ts";
 import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
-import type { Outputs, UpOptions } from "../../engine/engine.ts";
+import type { Outputs } from "../../engine/engine.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { writeUnavailable } from "../../engine/stack-file/unavailable.ts";
 import { releaseLine } from "../../local/local-kubernetes.ts";
 import { allowCompiling, announceParts, hostParts } from "../../local/toolchain/index.ts";
 import { recordFirstResponse, recordPhases } from "../../system/phases.ts";
 import { interrupt, pause } from "../../system/process.ts";
+import { type DeployHooks, deployStack } from "../deploy-stack.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import { chooseCluster } from "../options/choose-cluster.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { printLine } from "../output.ts";
 import { showProgress } from "../progress/show-progress.ts";
-import { guardEphemeral } from "../releases/ephemeral-guard.ts";
-import { createRun, type Run, runSteps, type Step } from "../run.ts";
+import { createRun, type Run } from "../run.ts";
 import { signInHint, stackFlags } from "../sign-in-hint.ts";
-import * as steps from "../steps.ts";
+import { hasLocalHosts } from "../steps.ts";
 
 /**
  * `npx quorum start`: starts the local cluster with stack dev, or with --context deploys the stack to your own cluster. Waits until it is ready.
@@ -28,14 +28,11 @@ export async function start(argv: string[]): Promise<number> {
   allowCompiling();
   const options = readOptions("start", argv);
   using _progress = showProgress(options);
-  const run = await chooseCluster(createRun(options, printLine, printLine));
-  const print = [steps.verifyBackups, steps.printOutputs, printNextSteps];
-  await runSteps(
-    run,
-    steps.hasLocalHosts(run)
-      ? [startLocalCluster, ...print]
-      : [guardEphemeral, ...steps.deploySteps, steps.resolveUrls, steps.printAccessHints, ...print],
-  );
+  let run = createRun(options, printLine, printLine);
+  // Tags are only pinned by the deployment.
+  const isLocal = () => hasLocalHosts({ ...run, stack: run.stack.with({ allowsTags: true }) });
+  if (isLocal()) run = await chooseCluster(run);
+  printNextSteps(isLocal() ? await startLocalCluster(run) : await deployStack(run, { from: "checkout" }));
   return 0;
 }
 
@@ -80,6 +77,8 @@ async function startLocalCluster(run: Run): Promise<Run> {
   announceParts([...hostParts, ...images.partsOf(needs.images)]);
   const { unavailable } = await local.ensureLocal({ ...needs, images: awaited }, printLine);
   const applied = announceApps(config, options);
+  const deploy = (hooks: DeployHooks) =>
+    deployStack(run, { from: "checkout" }, { applied, fillsRegistry: true, ...hooks });
   // Images that decide what the program skips, and those of the stack's own pages, must be available before it runs; pods can wait.
   const catalog = imageCatalog();
   const isEarly = (name: string) =>
@@ -98,18 +97,17 @@ async function startLocalCluster(run: Run): Promise<Run> {
     const isStaged = !(await images.hasImages(remaining));
     if (isStaged) {
       writeUnavailable(workspace, options.stack, [...unavailable, ...remaining, ...later]);
-      run = await runSteps(run, applySteps({ applied }));
+      run = await deploy({ isStage: true });
     }
     unavailable.push(...(await platform));
     if (isStaged && remaining.includes("coredns")) await restartDns(run);
     if (!(await images.hasImages(later))) {
       writeUnavailable(workspace, options.stack, [...unavailable, ...later]);
-      run = await runSteps(run, applySteps({ applied }));
+      run = await deploy({ isStage: true });
     }
     writeUnavailable(workspace, options.stack, [...unavailable, ...(await early)]);
-    run = await runSteps(run, applySteps({ applied, ready, expectsNoChange: !areNew }));
-    await openPorts(config, run.outputs ?? {}, options);
-    return run;
+    const afterApply = ({ outputs = {} }: Run) => openPorts(config, outputs, options);
+    return await deploy({ ready, expectsNoChange: !areNew, afterApply });
   } catch (error) {
     // Otherwise builds and waits in the background would continue for minutes after the last message.
     interrupt();
@@ -125,19 +123,6 @@ async function restartDns({ stack, options }: Run): Promise<void> {
   const available = ["deployment/coredns", "--namespace", "kube-system", "--for", "jsonpath={.status.readyReplicas}"];
   const { timeoutSeconds } = options;
   await kubectl.call(["wait", ...available, `--timeout=${timeoutSeconds}s`], { timeoutSeconds: timeoutSeconds + 10 });
-}
-
-/** One deployment to local hosts. Their registry is filled separately, and hosts that were already running are not checked. */
-function applySteps(options: Partial<UpOptions>): Step[] {
-  return [
-    steps.ensureOwner,
-    steps.printEngine,
-    steps.verifySignatures,
-    ...(options.expectsNoChange === true ? [] : [steps.checkHosts, steps.printHostDifferences]),
-    steps.checkHandover,
-    (run: Run) => steps.apply(run, options),
-    steps.printRemainingDifferences,
-  ];
 }
 
 /**

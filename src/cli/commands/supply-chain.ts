@@ -56,7 +56,8 @@ export function signingKey(option: string | undefined): string | undefined {
 
 /** The only secrets needed here are registry credentials, and `docker login` can provide those instead. */
 async function readConfig(options: Options): Promise<Config> {
-  const config = (await promoteImages(createRun(options))).stack.config({ secrets: "available" });
+  const [run, from] = [createRun(options), options["images-from"]];
+  const config = (from === undefined ? run : await promoteImages(run, from)).stack.config({ secrets: "available" });
   if (Object.keys(config.images.builds).length === 0)
     printLine(`stack ${options.stack} has no quorum:images.builds; third-party images are neither signed nor checked`);
   return config;

@@ -21,8 +21,7 @@ import { readSnapshotFile } from "../backup/snapshot-file.ts";
 import { runProcess } from "../../system/process.ts";
 import { printLine } from "../output.ts";
 import { executeOperation, type OperationContext } from "./operation-context.ts";
-import { runSteps } from "../run.ts";
-import { deploySteps } from "../steps.ts";
+import { deployRunningApp } from "./keep-app.ts";
 import { inTemporaryDirectory } from "../../system/files.ts";
 
 /** `control-plane recover`: restores a lost quorum, or with `--member` a single member whose host is up. */
@@ -93,7 +92,9 @@ async function recoverQuorum(context: OperationContext, findings: readonly HostF
   const lead = findings.find(({ host }) => host === plan.first.name);
   const hasQuorum = membersOf(findings, plan.members).some(({ etcd }) => etcd === "answers");
   if (hasQuorum && lead?.joining === true && lead.recovery === undefined) {
-    printLine("the data is already restored by an earlier run, so this one restores nothing; only up is left");
+    printLine(
+      "the data is already restored by an earlier run, so this one restores nothing; only the other hosts are left to join",
+    );
     if (!options.show) await joinOtherHosts(context);
     return;
   }
@@ -112,11 +113,12 @@ async function recoverQuorum(context: OperationContext, findings: readonly HostF
     return executeOperation(recoverOperation(recovery), context);
   });
   if (isRestored) await joinOtherHosts(context);
+  else if (options.show) printLine("the app stays at the last release in the restored data; nothing is built");
 }
 
-/** The other control plane hosts join through `up`, once all machines are available. */
+/** The other control plane hosts join through a deployment, once all machines are available. */
 async function joinOtherHosts(context: OperationContext): Promise<void> {
-  const { plan, settings } = context;
+  const { plan, settings, options } = context;
   const found = await queryHosts(
     plan.hosts.map(({ name }) => name),
     settings,
@@ -124,14 +126,16 @@ async function joinOtherHosts(context: OperationContext): Promise<void> {
   const missing = found.filter(({ unreachable }) => unreachable !== undefined);
   for (const { host, unreachable } of missing) printLine(`${host}: ${unreachable}`);
   if (missing.length > 0) {
+    const names = missing.map(({ host }) => host);
     printLine(
-      `etcd is restored${plan.etcdMode === "stacked" ? " with 1 of 1 member, which must not fail" : ""}; start machines for ${list(missing.map(({ host }) => host))} and run \`npx quorum up\` to let them join, or remove them from quorum:controlPlane.hosts`,
+      `etcd is restored${plan.etcdMode === "stacked" ? " with 1 of 1 member, which must not fail" : ""}; start machines for ${list(names)}, or remove them from quorum:controlPlane.hosts, and finish with \`npx quorum control-plane recover --stack ${options.stack}\`; add \`--dead ${names.join()}\` for new machines`,
     );
     return;
   }
-  printLine("etcd is restored; up restores the stack and lets the other hosts join");
-  await runSteps(context, deploySteps);
-  await runOperation(joinedOperation(plan), settings);
+  printLine("etcd is restored; deploying the stack, which lets the other hosts join");
+  await deployRunningApp(context, {
+    afterApply: async () => void (await runOperation(joinedOperation(plan), settings)),
+  });
 }
 
 async function sourceOf(

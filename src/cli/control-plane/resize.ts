@@ -20,8 +20,7 @@ import {
 } from "../../plan/control-plane/operations/index.ts";
 import { refuse } from "../../plan/util/index.ts";
 import { printLine } from "../output.ts";
-import { runSteps } from "../run.ts";
-import { deploySteps, printHostDifferences, printRemainingDifferences } from "../steps.ts";
+import { checkRunningApp, deployRunningApp } from "./keep-app.ts";
 import { forgetHostKey } from "../../system/host-keys.ts";
 import { lastLines } from "../../system/process.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
@@ -30,9 +29,6 @@ import { presentCluster } from "./query-cluster.ts";
 import { forgetSteps, type OperationContext } from "./operation-context.ts";
 import { addressAt, addressOf, runOn, runOperation } from "./run-operation.ts";
 import { HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
-
-/** The outline of a resize already lists how the cluster differs from its plan. */
-const upSteps = deploySteps.filter((step) => step !== printHostDifferences && step !== printRemainingDifferences);
 
 /** `control-plane resize`: changes a running cluster to the hosts and roles in the stack file. */
 export async function resize(context: OperationContext): Promise<void> {
@@ -46,13 +42,14 @@ export async function resize(context: OperationContext): Promise<void> {
   const { volumes, blocked } = await drainBlockersOf(context, found);
   const abandoned = options.volumes === "abandon" ? volumes : [];
   refuse("the resize", resizeProblems(plan, found, dead, { blocked, volumes: abandoned.length > 0 ? [] : volumes }));
+  await checkRunningApp(context);
   const input: ResizeInput = { settings: steps.settings, plan, found, dead, abandoned };
   const before = resizeBefore(input);
   const leaving = leavingHosts(plan, found);
   const done = `cluster ${plan.clusterName} has the hosts, roles and etcd members of the stack file`;
   if (leaving.length === 0 && before.steps.length === 1 && joiningHosts(input).length === 0) {
-    // An earlier run may have ended during its `up`, after the last host had joined or left.
-    if (!options.show) await runSteps(context, upSteps);
+    // An earlier run may have ended during its deployment, after the last host had joined or left.
+    if (!options.show) await deployRunningApp(context, { listsHosts: true });
     printLine(`${done}; there is nothing to resize`);
     return;
   }
@@ -71,12 +68,14 @@ export async function resize(context: OperationContext): Promise<void> {
     if (dead.includes(name)) forgetHostKey(workspace, sshAddress, settings.controlPlane.ssh.port);
   await forgetSteps(before, context);
   await runOperation(before, { ...settings, others: otherAddresses(plan, found) });
-  const run = await runSteps(context, upSteps);
-  const joined = await present(context);
-  refuse("the resize", resizeProblems(plan, joined, [], { volumes: [], blocked: [] }));
-  await runOperation(resizeAfter({ ...input, found: joined }), { ...settings, others: otherAddresses(plan, joined) });
+  const afterApply = async () => {
+    const joined = await present(context);
+    refuse("the resize", resizeProblems(plan, joined, [], { volumes: [], blocked: [] }));
+    await runOperation(resizeAfter({ ...input, found: joined }), { ...settings, others: otherAddresses(plan, joined) });
+  };
+  await deployRunningApp(context, { listsHosts: true, afterApply, isStage: abandoned.length > 0 });
   // A claim that belongs to the stack is created again, without its data.
-  if (abandoned.length > 0) await runSteps(run, upSteps);
+  if (abandoned.length > 0) await deployRunningApp(context, { listsHosts: true });
   printLine(done);
 }
 

@@ -1,5 +1,6 @@
 import { refuse } from "../../plan/util/index.ts";
 import { upgradeOf, upgradeOperation, upgradeProblems } from "../../plan/control-plane/operations/index.ts";
+import { checkRunningApp, deployRunningApp } from "./keep-app.ts";
 import { stageRelease } from "./prepare-hosts.ts";
 import { queryHosts } from "./run-operation.ts";
 import { printLine } from "../output.ts";
@@ -18,11 +19,14 @@ export async function upgrade(context: OperationContext, version: string): Promi
     return found;
   };
   let findings = await checkHosts(controlPlane.install !== true);
+  await checkRunningApp(context);
   if (controlPlane.install === true && !context.options.show) {
     await stageRelease(settings, plan);
     findings = await checkHosts(true);
   }
   const operation = upgradeOperation(steps, upgradeOf(version, findings));
   if (await executeOperation(operation, context))
-    printLine(`the cluster runs Kubernetes ${version}; run up to update the stack's steps and kubeconfig`);
+    printLine(`the cluster runs Kubernetes ${version}; updating the stack's steps and kubeconfig`);
+  // Also if nothing was left to upgrade: an earlier run may have ended during its deployment.
+  if (!context.options.show) await deployRunningApp(context);
 }

@@ -9,10 +9,13 @@ import type { DeliveryTool } from "../../plan/enums/index.ts";
  * @param fix what to do instead
  * @throws DeliveredError if the stack was handed over to a tool
  */
-export async function refuseDelivered(stack: Stack, fix: (tool: DeliveryTool) => string): Promise<void> {
+export async function refuseDelivered(
+  stack: Stack,
+  fix: (tool: DeliveryTool) => string | Promise<string>,
+): Promise<void> {
   // A cluster that does not respond, or does not exist yet, is reported by the command itself.
   const tool = await openStackCluster(stack)
     .then(({ config, kubectl }) => readDelivery(kubectl, stack.name, config.namespaces.apps))
     .catch(() => undefined);
-  if (tool !== undefined) throw new DeliveredError(stack.name, tool, fix(tool));
+  if (tool !== undefined) throw new DeliveredError(stack.name, tool, await fix(tool));
 }

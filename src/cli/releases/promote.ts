@@ -23,13 +23,12 @@ interface BuiltImages {
 }
 
 /**
- * With `--images-from`: pins each build to the digest that another stack runs, so that nothing is built.
+ * Pins each build to the digest that another stack runs, so that nothing is built.
  *
+ * @param from the value of `--images-from`
  * @throws before anything changes, if one of them is not there, was built with other settings, or is not in this stack's registry
  */
-export async function promoteImages(run: Run): Promise<Run> {
-  const { "images-from": from } = run.options;
-  if (from === undefined) return run;
+export async function promoteImages(run: Run, from: string): Promise<Run> {
   // A stack's own images: those that it runs stay, and new ones are built.
   const isOwn = from === run.stack.name;
   const { digests: found, settings } = from.endsWith(".json")

@@ -78,7 +78,7 @@ async function startRelease({ stack, restores }: Run, rollout: Rollout): Promise
     user: process.env["GITHUB_ACTOR"] ?? process.env["GITLAB_USER_LOGIN"] ?? userName(),
     commit: restores === undefined ? await readCommit() : restores.commit,
     result: "unfinished",
-    rollbackTo: restores?.number,
+    rollbackTo: restores?.rollbackTo,
     ...content,
   };
   await createRelease(kubectl, id, release);

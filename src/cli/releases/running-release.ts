@@ -2,8 +2,9 @@ import { basename } from "node:path";
 import { ownerLabel, stackLabel } from "../../../components/platform/stack-labels.ts";
 import type { Config } from "../../config/parse.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
-import { templateOf } from "../../engine/kubernetes/live-fields.ts";
 import { getPermitted } from "../../engine/kubernetes/read-objects.ts";
+import type { KubeObject } from "../../engine/runtime/objects.ts";
+import { podsOf } from "../../plan/calls/index.ts";
 import { parseImage, ownRepository } from "../../plan/images/index.ts";
 import { digestsOf, type Release } from "./release.ts";
 
@@ -32,9 +33,17 @@ export async function runningDigests(
 ): Promise<Map<string, Set<string | undefined>>> {
   const selector = `${stackLabel}=${stack},${ownerLabel}=${config.owner ?? ""}`;
   const query = ["deployments,statefulsets,daemonsets", "-n", config.namespaces.apps, "-l", selector];
-  const workloads = (await getPermitted(kubectl, query)) ?? [];
+  return digestsIn((await getPermitted(kubectl, query)) ?? [], config);
+}
+
+/** The digests of a stack's builds in the containers of workloads, by name; undefined for an image without one. */
+export function digestsIn(workloads: readonly KubeObject[], config: Config): Map<string, Set<string | undefined>> {
+  const containers = workloads.flatMap((workload) => {
+    const { containers = [], initContainers = [] } = podsOf(workload)?.spec ?? {};
+    return [...containers, ...initContainers];
+  });
   const found = new Map<string, Set<string | undefined>>();
-  for (const { image = "" } of workloads.flatMap((workload) => templateOf(workload).spec?.containers ?? [])) {
+  for (const { image = "" } of containers) {
     const { repository = "", digest } = parseImage(image) ?? {};
     const name = basename(repository);
     if (repository.endsWith(`${directoryOf(config)}/${name}`))

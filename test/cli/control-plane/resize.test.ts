@@ -1,9 +1,11 @@
+import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import type { OperationContext } from "../../../src/cli/control-plane/operation-context.ts";
 import { resize } from "../../../src/cli/control-plane/resize.ts";
 import { createRun } from "../../../src/cli/run.ts";
 import { readWords } from "../../../src/cli/options/options.ts";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
+import { projectRoot } from "../../../src/system/paths.ts";
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { temporaryWorkspace } from "../../support/temporary-files.ts";
@@ -48,7 +50,9 @@ async function show(): Promise<string> {
   });
   const controlPlane = threeHosts();
   const plan = planControlPlane(controlPlane);
-  const { options } = readWords("control-plane", ["resize", "--show"]);
+  // Under another name, as stack dev may have a kubeconfig on this machine.
+  const stack = ["--stack", "resized", "--config-file", join(projectRoot, "Pulumi.dev.yaml")];
+  const { options } = readWords("control-plane", ["resize", "--show", ...stack]);
   const settings = { workspace: temporaryWorkspace(), controlPlane, log: () => undefined };
   const context: OperationContext = { ...createRun(options), plan, settings, steps: { settings: controlPlane, plan } };
   await resize(context);

@@ -25,7 +25,10 @@ async function promote(theirs: object | undefined, ours: object): Promise<string
   const options = readOptions("up", ["--stack", "live", "--images-from", join(root, "dev.json")]);
   const stack = new Stack({ stack: "live", configFile: join(root, "stack.yaml") });
   const lines: string[] = [];
-  const run = await promoteImages({ options, stack, log: (line) => void lines.push(line) });
+  const run = await promoteImages(
+    { options, stack, log: (line) => void lines.push(line) },
+    options["images-from"] ?? "",
+  );
   expect(run.stack.config().images.builds["web"]?.digest).toBe(digest);
   return lines.join("\n");
 }

@@ -238,7 +238,7 @@ Healthy voters of all voters of etcd, and how many more can fail without stoppin
 - Lost: the last acknowledged writes that had not been replicated to h0.
 - The old machines of h1 and h2 must never start again with their disks: they would form a second cluster of this name.
 - During the recovery all API servers are down; pods keep running.
-- h1 and h2 rejoin with the next up, one at a time, as new machines, if they exist.`,
+- h1 and h2 rejoin afterwards, one at a time, as new machines, if they exist.`,
     );
     expect(formatOperation(recoverOperation(recovery), "markdown")).toMatch(
       /^## cluster test is restored.*\n\n\| {2}\| host \| step \| before \| during \| after \|\n/,

@@ -67,7 +67,7 @@ export function notesOf(
     names.length === 0
       ? []
       : [
-          `${list(names)} ${names.length === 1 ? "rejoins" : "rejoin"} with the next up, one at a time, as ${others.length === names.length ? "new machines" : "new machines, if they exist"}.`,
+          `${list(names)} ${names.length === 1 ? "rejoins" : "rejoin"} afterwards, one at a time, as ${others.length === names.length ? "new machines" : "new machines, if they exist"}.`,
         ];
   return [
     ...state,

@@ -22,7 +22,7 @@ export function recoverProblems(
     return [
       problemAt(hostsKey, {
         rule: `has a quorum: etcd of ${list(well.map(({ host }) => host))} is healthy, so there is nothing to recover`,
-        fix: "replace a lost host with `npx quorum control-plane replace HOST`, repair one member with `npx quorum control-plane recover --member HOST`, or let new machines join with `npx quorum up`",
+        fix: "replace a lost host with `npx quorum control-plane replace HOST`, repair one member with `npx quorum control-plane recover --member HOST`, or let new machines join with `npx quorum control-plane resize`",
       }),
     ];
   }

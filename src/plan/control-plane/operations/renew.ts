@@ -72,7 +72,7 @@ export function renewOperation(
         })),
       {
         host: plan.first.name,
-        what: "removes the old administrator's kubeconfig, so that the next up reads the new one",
+        what: "removes the old administrator's kubeconfig, so that the stack reads the new one",
         script: lines(prelude, ...rereadKubeconfig),
       },
     ],

@@ -78,7 +78,7 @@ export function replaceOperation(settings: KubeadmSettings, plan: ControlPlanePl
     notes: [
       ...(member
         ? [
-            `Then ${host.name} joins with the next up, first as a learner, which does not vote, then as a voter: ${voters} of ${voters}, ${voters - quorumOf(voters)} can fail.`,
+            `Then ${host.name} joins, first as a learner, which does not vote, then as a voter: ${voters} of ${voters}, ${voters - quorumOf(voters)} can fail.`,
           ]
         : []),
       `Its old machine must not start again with its disks.`,

@@ -147,7 +147,7 @@ export function upOutline(input: ResizeInput): OperationOutline["steps"][number]
   const change = joining.length === 0 ? "no host joins" : `${list(joining)} ${joining.length === 1 ? "joins" : "join"}`;
   return {
     host: "all hosts",
-    what: `up: ${change}; hosts that stay no longer use those that leave`,
+    what: `deployment: ${change}; hosts that stay no longer use those that leave`,
     standing: healthChange(healthWith(start.members), healthWith(afterUp(input).members)),
   };
 }

@@ -88,7 +88,7 @@ function clusterProblems(plan: ControlPlanePlan, to: string, findings: readonly 
     return [
       problemAt(hostsKey, {
         rule: `has no API server on ${list(bare)}`,
-        fix: "let them join with `npx quorum up` at the previous version",
+        fix: "let them join with `npx quorum control-plane resize` at the previous version",
       }),
     ];
   }

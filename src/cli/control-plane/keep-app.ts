@@ -1,0 +1,86 @@
+import { Ssh, HostUnreachable } from "../../engine/hosts/ssh.ts";
+import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
+import { KubectlError, NoResponseError } from "../../engine/kubernetes/kubectl.ts";
+import { adminKubeconfig } from "../../plan/control-plane/layout/index.ts";
+import { Interrupted } from "../../system/errors.ts";
+import { writePrivate } from "../../system/files.ts";
+import { pause } from "../../system/process.ts";
+import { type DeployHooks, deployStack } from "../deploy-stack.ts";
+import { openStackCluster } from "../open-cluster.ts";
+import { lacksKubeconfig } from "../open-engine.ts";
+import { canPrompt, confirm } from "../options/prompt.ts";
+import { readRunningApp } from "../releases/running-app.ts";
+import { checkHandover } from "../steps.ts";
+import type { OperationContext } from "./operation-context.ts";
+import { addressOf, runOn } from "./run-operation.ts";
+
+/**
+ * Before an operation changes its first host: says which app the deployment at its end keeps, and asks on a terminal if pods change.
+ *
+ * @throws if that deployment would be refused
+ */
+export async function checkRunningApp(context: OperationContext): Promise<void> {
+  const { options, log } = context;
+  // Expired certificates and interrupted operations are reasons to run an operation.
+  if ((await clusterProblem(context)) !== undefined)
+    return log("the cluster does not respond now, so the app to keep is read from it after the steps on the hosts");
+  await checkHandover(context);
+  const { changed } = await readRunningApp(context);
+  if (changed.length > 0 && !options.show && options.yes !== true && canPrompt()) await confirm();
+}
+
+/**
+ * The deployment that finishes an operation: it lets hosts join, and updates the objects that depend on them. The app is read again, as
+ * another release may have been deployed in the meantime.
+ *
+ * @throws if the cluster does not respond, as the app that runs is then unknown
+ */
+export async function deployRunningApp(context: OperationContext, hooks?: DeployHooks): Promise<void> {
+  const { timeoutSeconds } = context.options;
+  const deadline = performance.now() + timeoutSeconds * 1000;
+  let problem = await clusterProblem(context);
+  if (problem !== undefined) context.log(`waiting for the API server at ${context.plan.endpoint} …`);
+  for (; problem !== undefined; problem = await clusterProblem(context)) {
+    if (performance.now() > deadline)
+      throw new Error(
+        `the steps on the hosts are done, but the cluster has not responded for ${timeoutSeconds} s, so nothing was deployed; fix that, and run the same command again: ${problem}`,
+      );
+    await pause(1000);
+  }
+  await deployStack(context, { from: "running" }, hooks).catch((error: unknown) => {
+    // The messages of host steps recommend `up`.
+    if (error instanceof Error && !(error instanceof Interrupted))
+      error.message += "\nto finish, run this command again; up would also deploy the app of this checkout";
+    throw error;
+  });
+}
+
+/** Why the cluster cannot be read; undefined if it can. */
+async function clusterProblem(context: OperationContext): Promise<string | undefined> {
+  await fetchKubeconfig(context);
+  if (lacksKubeconfig(context)) return `${adminKubeconfig} cannot be read on ${context.plan.first.name}`;
+  try {
+    const { kubectl } = await openStackCluster(context.stack);
+    await kubectl.call(["get", "namespaces", "-o", "name"], { timeoutSeconds: 10, idempotent: false });
+    return undefined;
+  } catch (error) {
+    if (error instanceof KubectlError || error instanceof NoResponseError) return error.message;
+    throw error;
+  }
+}
+
+/** A new clone has no kubeconfig, and operations change the certificates and the endpoint in it. */
+async function fetchKubeconfig({
+  plan,
+  settings: { workspace, controlPlane },
+  stack,
+}: OperationContext): Promise<void> {
+  using ssh = new Ssh(workspace);
+  try {
+    const { code, stdout } = await runOn(ssh, addressOf(controlPlane, plan.first.name), `cat ${adminKubeconfig}\n`);
+    if (code === 0 && stdout.includes("clusters")) writePrivate(kubeconfigFile(workspace, stack.name), stdout);
+  } catch (error) {
+    // The operation reports it.
+    if (!(error instanceof HostUnreachable)) throw error;
+  }
+}

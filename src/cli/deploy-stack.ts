@@ -1,0 +1,83 @@
+import type { Engine, UpOptions } from "../engine/engine.ts";
+import { pinTags } from "./images/pin-tags.ts";
+import { chooseCluster } from "./options/choose-cluster.ts";
+import type { Options } from "./options/options.ts";
+import { guardEphemeral } from "./releases/ephemeral-guard.ts";
+import { promoteImages } from "./releases/promote.ts";
+import { type Run, runSteps } from "./run.ts";
+import * as steps from "./steps.ts";
+
+/** Where a deployment gets its services, jobs and images. Hosts and all other sections always come from the stack file. */
+export type AppSource =
+  /** The stack file, and images that are built from the code beside it. */
+  | { readonly from: "checkout" }
+  /** The stack file, with the images of a stack or of a JSON file. */
+  | { readonly from: "images"; readonly of: string }
+  /** An earlier release; by default the one before the release that runs. */
+  | { readonly from: "release"; readonly number?: number | undefined }
+  /** What the cluster runs now. */
+  | { readonly from: "running" };
+
+/** What a command does itself, before or during its deployment. */
+export interface DeployHooks extends Pick<UpOptions, "applied" | "ready" | "expectsNoChange"> {
+  /** Whether another deployment follows, so that this one neither verifies the stack nor prints its outputs. @default false */
+  readonly isStage?: boolean;
+  /** Whether the command adds the third-party images to the local registry. @default false */
+  readonly fillsRegistry?: boolean;
+  /** Whether the command has listed how the hosts differ from their plan. @default false */
+  readonly listsHosts?: boolean;
+  /** Opens the engine of `dev`, which replaces the stack's own, and records no release. */
+  readonly openDevEngine?: ((run: Run) => Promise<Pick<Engine, "up">>) | undefined;
+  /** The engine of a plain `pulumi up`, whose program is already running. That has fixed the stack's values, and prints its outputs. */
+  readonly pulumiUp?: Pick<Engine, "up"> | undefined;
+  /** Runs once the objects are ready. A failed verification must not leave such work undone. */
+  readonly afterApply?: (run: Run) => Promise<void>;
+}
+
+/** Deploys a stack. Every command that does so calls this function, so a step that is added here applies to all of them. */
+export function deployStack(run: Run, app: AppSource, hooks: DeployHooks = {}): Promise<Run> {
+  const { isStage, fillsRegistry, listsHosts, openDevEngine, pulumiUp, afterApply, ...upOptions } = hooks;
+  const isDev = openDevEngine !== undefined;
+  const isCommand = pulumiUp === undefined;
+  const isLast = isStage !== true;
+  return runSteps(run, [
+    isCommand && (app.from === "checkout" || app.from === "images") && pinTags,
+    isCommand ? (current: Run) => resolveApp(current, app) : guardEphemeral,
+    isCommand && fillsRegistry !== true && steps.fillLocalRegistry,
+    isCommand && steps.ensureOwner,
+    isCommand && !isDev && steps.printEngine,
+    isCommand && ((current: Run) => steps.checkHandover(current, isDev)),
+    // Images that already run need no signature, and their registry may have been on the host that is lost.
+    app.from !== "running" && steps.verifySignatures,
+    isCommand && upOptions.expectsNoChange !== true && steps.checkHosts,
+    listsHosts !== true && steps.printHostDifferences,
+    (current: Run) => steps.apply(current, upOptions, { openDevEngine, pulumiUp }),
+    afterApply ?? false,
+    steps.printRemainingDifferences,
+    isLast && isCommand && steps.resolveUrls,
+    isLast && isCommand && steps.printExistingCluster,
+    isLast && steps.verifyBackups,
+    isLast && steps.verifyCertificates,
+    isLast && isCommand && steps.printOutputs,
+  ]);
+}
+
+/** The app of `up` and `preview`. */
+export function appOf({ "images-from": of }: Options): AppSource {
+  return of === undefined ? { from: "checkout" } : { from: "images", of };
+}
+
+/** Selects the cluster, and returns the run with the stack that a deployment of this app applies there. Changes nothing. */
+export async function resolveApp(given: Run, app: AppSource): Promise<Run> {
+  const run = await runSteps(given, [chooseCluster, guardEphemeral]);
+  switch (app.from) {
+    case "checkout":
+      return run;
+    case "images":
+      return promoteImages(run, app.of);
+    case "release":
+      return (await import("./releases/restore-release.ts")).restoreRelease(run, app.number);
+    case "running":
+      return (await (await import("./releases/running-app.ts")).readRunningApp(run)).run;
+  }
+}
