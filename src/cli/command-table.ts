@@ -25,7 +25,9 @@ export interface Command {
 
 const stack = ["stack", "config-file"] as const satisfies readonly OptionName[];
 const cluster = [...stack, "context"] as const satisfies readonly OptionName[];
-const change = [...cluster, "engine", "timeout", "existing", "yes", "verbose"] as const satisfies readonly OptionName[];
+/** The options of a change that do not select a stack or its cluster, and so can apply to several stacks. */
+const anyChange = ["engine", "timeout", "existing", "yes", "verbose"] as const satisfies readonly OptionName[];
+const change = [...cluster, ...anyChange] as const satisfies readonly OptionName[];
 
 /**
  * The arguments of a command with verbs, for `readVerb`.
@@ -176,7 +178,7 @@ export const commands: Readonly<Record<string, Command>> = {
     group: "review",
     summary: "deploy stacks in order with the images of the first, and stop at one that fails",
     words: ["STACK…"],
-    options: ["images-from", "out", "engine", "timeout"],
+    options: ["images-from", "out", ...anyChange, "allow-empty-volumes"],
     load: async () => (await import("./ci/deliver.ts")).deliver,
   },
   drift: {
@@ -241,6 +243,12 @@ export const commands: Readonly<Record<string, Command>> = {
     summary: "build an image with BuildKit; only Pulumi runs this",
     options: [],
     load: async () => (await import("./commands/build-image.ts")).buildImage,
+  },
+  supervise: {
+    group: "review",
+    summary: "check and end a plain pulumi up; only Pulumi runs this",
+    options: [],
+    load: async () => (await import("./commands/supervise.ts")).superviseCommand,
   },
   "supply-chain": {
     group: "review",

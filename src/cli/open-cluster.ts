@@ -6,7 +6,7 @@ import { readPath } from "../program/cluster/cluster-reads.ts";
 import { printToStderr } from "./output.ts";
 import { stackAccess, kubeCache } from "../engine/kubernetes/cluster-access.ts";
 import { isOurs, plainHome } from "../engine/inventory/stack-home.ts";
-import { Kubectl, KubectlError } from "../engine/kubernetes/kubectl.ts";
+import { isForbidden, Kubectl } from "../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../engine/runtime/objects.ts";
 import { planConnections } from "../plan/connections/index.ts";
 import { type Stack, workspace } from "../engine/stack-file/load-stack.ts";
@@ -54,7 +54,7 @@ async function readNamespaces(kubectl: Kubectl, names: readonly string[]): Promi
   try {
     return await kubectl.get(names.map((name) => ({ apiVersion: "v1", kind: "Namespace", name })));
   } catch (error) {
-    if (!(error instanceof KubectlError) || !/forbidden/i.test(error.message)) throw error;
+    if (!isForbidden(error)) throw error;
     return names.length === 1 ? [] : (await Promise.all(names.map((name) => readNamespaces(kubectl, [name])))).flat();
   }
 }

@@ -11,9 +11,21 @@ export function withRunner<Values extends Readonly<Record<string, unknown>>>(
   return { ...values, [key]: runner };
 }
 
-/** Set for the Pulumi CLI by quorum's commands, which have checked the data. They cannot add a runner to the user's own stack file. */
+/**
+ * Set for the Pulumi CLI by quorum's commands, which supervise the run themselves. It is `policy` if they could not read the cluster, and
+ * otherwise `1`. They cannot add a runner to the user's own stack file.
+ */
 export const checkedVariable = "QUORUM_DATA_CHECKED";
 
 export function runnerOf(values: Readonly<Record<string, string>>): Runner {
   return values[key] as Runner;
 }
+
+const partialKey = "quorum-run:partial";
+
+/** A stack's configuration for a run that omits the objects which the user's program creates in `extend`. */
+export function asPartial<Stack extends { readonly values: Readonly<Record<string, string>> }>(stack: Stack): Stack {
+  return { ...stack, values: { ...stack.values, [partialKey]: "true" } };
+}
+
+export const isPartial = (values: Readonly<Record<string, string>>): boolean => partialKey in values;

@@ -3,7 +3,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import {
   type ClusterAccess,
-  ControlPlane,
+  type ControlPlane,
   type ControlPlaneSummary,
 } from "../../components/control-plane/control-plane.ts";
 import type { LocalNodes } from "../../components/image/app-image.ts";
@@ -50,13 +50,11 @@ export interface StackImages {
 }
 
 /**
- * Creates the cluster, and the context for everything that runs on it.
+ * Creates the provider and the images, and the context for everything that runs on the cluster.
  *
  * @param nodes nodes that load the stack's images from the local Docker; without them the images are pushed
  */
-export function openStack(config: StackConfig, stack: string, nodes?: LocalNodes): StackContext {
-  checkBuildContexts(config);
-  const cluster = new ControlPlane("control-plane", config.controlPlane);
+export function openStack(config: StackConfig, stack: string, cluster: ControlPlane, nodes?: LocalNodes): StackContext {
   const provider = createProvider(cluster);
   return {
     stack,
@@ -76,7 +74,7 @@ export async function prepareBuildContexts({ images }: StackConfig): Promise<voi
 }
 
 /** A render only warns: it builds nothing by itself, and `diff` also renders the commit before the fix. */
-function checkBuildContexts({ images }: StackConfig): void {
+export function checkBuildContexts({ images }: StackConfig): void {
   const problems = Object.entries(images.builds).flatMap(([name, { context, dockerfile, digest }]) => {
     const paths = {
       context: resolve(projectRoot, context),

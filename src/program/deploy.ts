@@ -1,8 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
+import { ControlPlane } from "../../components/control-plane/control-plane.ts";
+import { isPartial } from "../config/runner.ts";
+import { addLineNumbers } from "../config/stack-lines.ts";
+import { describeFailure } from "../system/errors.ts";
 import { createApplications } from "./applications.ts";
 import { loadWithRecord } from "./cluster/cluster-record.ts";
 import { withDetectedCluster } from "./cluster/detect-cluster.ts";
-import { openStack, prepareBuildContexts, type StackContext } from "./context.ts";
+import { checkBuildContexts, openStack, prepareBuildContexts, type StackContext } from "./context.ts";
 import type { DeployOptions, StackOutputs } from "./deploy-types.ts";
 import { createEtcdJobs } from "./etcd-jobs.ts";
 import { untrackedSecrets } from "./load-config.ts";
@@ -18,47 +22,61 @@ import { keepPodsWithData } from "./preflight/pods-with-data.ts";
 import { warnAboutDeniedCalls } from "./preflight/refused-calls.ts";
 import { warnAboutRefusedPods } from "./preflight/refused-pods.ts";
 import { checkRootUsers } from "./preflight/root-users.ts";
-import { guardVolumesOfPlainPulumi } from "./preflight/volume-guards.ts";
 import { checkProgramValues, withProgramValues } from "./program-values.ts";
+import { Supervisor } from "./supervisor.ts";
 import { createTraffic } from "./traffic.ts";
 import { objectTransformations } from "./transformations.ts";
 import { logWarnings } from "./warnings.ts";
 
 /** These read the cluster, and can stop the program before any object changes. */
-const preflightChecks = [
-  keepPodsWithData,
-  guardVolumesOfPlainPulumi,
-  checkRootUsers,
-  warnAboutDeniedCalls,
-  warnAboutRefusedPods,
-];
+const preflightChecks = [keepPodsWithData, checkRootUsers, warnAboutDeniedCalls, warnAboutRefusedPods];
 
 /**
  * Creates everything that the stack file describes, and returns the stack's outputs.
  *
  * A function and not a component resource, as a parent would be part of every URN.
  */
-export async function deploy({ extend, ...values }: DeployOptions = {}): Promise<StackOutputs> {
+export async function deploy(options: DeployOptions = {}): Promise<StackOutputs> {
+  const supervisor = Supervisor.start();
+  try {
+    return await declareStack(options, supervisor);
+  } catch (error) {
+    await supervisor?.abort();
+    if (!pulumi.runtime.hasEngine() || pulumi.RunError.isInstance(error) || pulumi.ResourceError.isInstance(error))
+      throw error;
+    // Pulumi prints any other error with its stack trace and all its properties.
+    throw new pulumi.RunError(describeFailure(addLineNumbers(error), process.env["QUORUM_DEBUG"] === "1"));
+  }
+}
+
+async function declareStack(options: DeployOptions, supervisor: Supervisor | undefined): Promise<StackOutputs> {
+  const { extend, ...values } = options;
   const stack = pulumi.getStack();
   const localNodes = await preparePlainPulumi(stack);
   const config = await withManifestSources(await loadWithRecord(stack));
   logWarnings(config);
   await prepareBuildContexts(config);
   checkProgramValues(config, values);
+  checkBuildContexts(config);
 
   const secrets = untrackedSecrets();
   // Host steps and images are declared next, before the transformations of objects are known.
   pulumi.runtime.registerStackTransformation(markSecrets(secrets, (type) => !type.startsWith("kubernetes:")));
-  const context = await withDetectedCluster(openStack(config, stack, localNodes));
+  const cluster = new ControlPlane("control-plane", config.controlPlane);
+  await supervisor?.check(cluster.access, options);
+  const context = await withDetectedCluster(openStack(config, stack, cluster, localNodes));
   for (const check of preflightChecks) await check(context);
 
   const services = new CreatedServices();
   const patches = new ObjectPatches(config.patches);
   for (const transformation of objectTransformations(context, { services, patches, secrets }))
     pulumi.runtime.registerStackTransformation(transformation);
+  if (supervisor !== undefined) pulumi.runtime.registerStackTransformation(supervisor.transform);
   const platform = await createObjects({ ...context, config: withProgramValues(context.config, values) });
   await extend?.({ provider: context.provider, namespace: platform.nameOf("apps") });
-  await patches.check();
+  if (!isPartial(pulumi.runtime.allConfig())) await patches.check();
+  // Not awaited, as the objects may depend on resources that the user's program declares later. Pulumi reports its rejection.
+  void supervisor?.finish(context);
 
   return stackOutputs(context, services);
 }

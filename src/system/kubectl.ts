@@ -53,6 +53,10 @@ export class NoResponseError extends Error {
   override readonly name = "NoResponseError";
 }
 
+/** Whether a request failed because the account lacks a permission. */
+export const isForbidden = (error: unknown): boolean =>
+  error instanceof KubectlError && /forbidden/i.test(error.message);
+
 /** Maximum outage of the API: within this time another host takes over from a failed one, even on a busy machine. */
 const outageSeconds = 60;
 /** Attempts until a cluster has responded once: behind its load balancer, it may not be running at all. */

@@ -36,6 +36,8 @@ export interface EditionDefaults {
   readonly refusesLostClaims: boolean;
   /** Whether the kubelets of own hosts delete unused images before a disk has alerts, instead of when they begin to evict pods. */
   readonly deletesImagesEarly: boolean;
+  /** Whether Pulumi's engine also stops at a replacement that loses no data, and at a policy that is mandatory only by default. */
+  readonly isStrictUnderPulumi: boolean;
 }
 
 const first: EditionDefaults = {
@@ -56,6 +58,7 @@ const first: EditionDefaults = {
   rejectsEmptyKeys: false,
   refusesLostClaims: false,
   deletesImagesEarly: false,
+  isStrictUnderPulumi: false,
 };
 const second: EditionDefaults = {
   ...first,
@@ -82,6 +85,7 @@ const fourth: EditionDefaults = {
   rejectsEmptyKeys: true,
   refusesLostClaims: true,
   deletesImagesEarly: true,
+  isStrictUnderPulumi: true,
 };
 
 /** An edition never changes once it is released: a new default needs a new edition. docs/upgrading.md lists them. */

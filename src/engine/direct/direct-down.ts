@@ -5,7 +5,7 @@ import { findHome } from "../inventory/find-home.ts";
 import type { StackHome } from "../inventory/stack-home.ts";
 import { entriesOf, inventoryIdentity, readInventory, unionOf } from "../inventory/inventory.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
-import { findLosses, deletedStatefulSets } from "../inventory/data-loss.ts";
+import { lossesOfRemoval } from "../inventory/data-loss.ts";
 import { planRemovals, type Removal } from "../inventory/removals.ts";
 import { Lease } from "../inventory/lease.ts";
 import { removeSystemNamespace } from "../inventory/system-namespace.ts";
@@ -32,9 +32,7 @@ export async function down(session: Session): Promise<void> {
   }
   if (session.confirm !== undefined) {
     const removed = removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
-    await session.confirm(
-      await findLosses(kubectl, { changes: await deletedStatefulSets(kubectl, removed), removals }),
-    );
+    await session.confirm(await lossesOfRemoval(kubectl, removed));
   }
   await removeObjects(session, kubectl, home, removals);
 }

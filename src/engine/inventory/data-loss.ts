@@ -86,11 +86,17 @@ export async function findLosses(
   });
 }
 
+/** The data that deleting these objects would permanently delete, including the claims that go with a StatefulSet. */
+export async function lossesOfRemoval(kubectl: Kubectl, removed: readonly ObjectIdentity[]): Promise<DataLoss[]> {
+  const removals = removed.map((entry) => ({ entry, keptBecause: undefined }));
+  return findLosses(kubectl, { changes: await deletedStatefulSets(kubectl, removed), removals });
+}
+
 /**
  * The StatefulSets among deleted objects, each treated as scaled to zero under its claim retention policy for deletion.
- * Skips those in a deleted namespace, whose claims are all deleted anyway. An `up` of the direct engine keeps these claims.
+ * Skips those in a deleted namespace, whose claims are all deleted anyway.
  */
-export async function deletedStatefulSets(kubectl: Kubectl, removed: readonly ObjectIdentity[]): Promise<Resizing[]> {
+async function deletedStatefulSets(kubectl: Kubectl, removed: readonly ObjectIdentity[]): Promise<Resizing[]> {
   const namespaces = new Set(removed.filter(({ kind }) => kind === "Namespace").map(({ name }) => name));
   const sets = removed.filter(({ kind, namespace = "" }) => kind === "StatefulSet" && !namespaces.has(namespace));
   return (await kubectl.get(sets)).map((live): Resizing => {

@@ -1,6 +1,6 @@
 import { ownerLabel, stackLabel } from "../../../components/platform/stack-labels.ts";
 import { valueAt } from "../../plan/util/index.ts";
-import { type Kubectl, KubectlError, LiveObjects } from "../kubernetes/kubectl.ts";
+import { isForbidden, type Kubectl, KubectlError, LiveObjects } from "../kubernetes/kubectl.ts";
 import { getPermitted } from "../kubernetes/read-objects.ts";
 import type { KubeObject, ObjectIdentity } from "../runtime/objects.ts";
 import { isPulumiManaged } from "./adopt.ts";
@@ -57,7 +57,7 @@ const dataOf = (object: KubeObject, key: string) => valueAt(object, ["data", key
 /** An account for the Pulumi CLI may have no access to quorum's namespace. */
 function getIfPermitted(kubectl: Kubectl, identities: readonly ObjectIdentity[]): Promise<KubeObject[]> {
   return kubectl.get(identities).catch((error: unknown) => {
-    if (error instanceof KubectlError && /forbidden/i.test(error.message)) return [];
+    if (isForbidden(error)) return [];
     throw error;
   });
 }

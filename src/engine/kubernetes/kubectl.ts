@@ -5,6 +5,7 @@ import { maskSecrets } from "../../system/secret-values.ts";
 import { describe, identityOf, keyOf, type KubeObject, mayOwn, type ObjectIdentity } from "../runtime/objects.ts";
 
 export {
+  isForbidden,
   type KubectlTarget,
   type KubectlCall,
   KubectlError,

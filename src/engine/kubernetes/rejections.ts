@@ -7,6 +7,8 @@ import { describe, groupOf, identityOf, type KubeObject } from "../runtime/objec
 export interface Refusal {
   readonly object: KubeObject;
   readonly message: string;
+  /** Whether the object could be deleted and created again with the change. */
+  readonly isImmutable: boolean;
 }
 
 const fixedFields =
@@ -18,7 +20,7 @@ const fixedFields =
  */
 export function readRefusals(error: KubectlError, objects: readonly KubeObject[]): Refusal[] {
   return error.lines.flatMap((line) =>
-    objects.filter((object) => names(line, object)).map((object) => ({ object, message: explain(line, object) })),
+    objects.filter((object) => names(line, object)).map((object) => refusalOf(line, object)),
   );
 }
 
@@ -41,18 +43,23 @@ function names(line: string, { apiVersion, kind, metadata }: KubeObject): boolea
   return invalidKind === kind && name === metadata.name && (invalidGroup === undefined || invalidGroup === group);
 }
 
-function explain(line: string, object: KubeObject): string {
+function refusalOf(line: string, object: KubeObject): Refusal {
   const message = line
     .replace(/^.*?(?:is invalid: |failed to create typed patch object \([^)]*\): )/, "")
     .replace(/^errors:\s*/, "");
-  if (!fixedFields.test(message)) return shorten(maskSecrets(message));
-  const field = /^\[?([\w.[\]"/-]+):/.exec(message)?.[1] ?? "a field";
+  if (!fixedFields.test(message)) return { object, message: shorten(maskSecrets(message)), isImmutable: false };
+  return immutableField(object, /^\[?([\w.[\]"/-]+):/.exec(message)?.[1] ?? "a field");
+}
+
+export function immutableField(object: KubeObject, field: string): Refusal {
   const { namespace } = object.metadata;
   const remove = `kubectl delete ${object.kind.toLowerCase()} ${object.metadata.name}${namespace === undefined ? "" : ` -n ${namespace}`}`;
   // Deleting it with its dependents can delete its claims, and a new name gives it empty ones.
-  if (object.kind === "StatefulSet" && "volumeClaimTemplates" in (object["spec"] as object))
-    return `${field} is immutable; delete it without its claims (${remove} --cascade=orphan), then its pods, and run up again`;
-  return `${field} is immutable; rename the object, or delete it first (${remove}) and run up again`;
+  const fix =
+    object.kind === "StatefulSet" && "volumeClaimTemplates" in (object["spec"] as object)
+      ? `delete it without its claims (${remove} --cascade=orphan), then its pods, and run up again`
+      : `rename the object, or delete it first (${remove}) and run up again`;
+  return { object, message: `${field} is immutable; ${fix}`, isImmutable: true };
 }
 
 /** The server repeats entire pod templates in Go's notation; only the actual error matters. */

@@ -1,4 +1,4 @@
-import { findByLabel, isApplied, isPulumiManaged, withoutPulumiFields } from "../inventory/adopt.ts";
+import { findByLabel, isApplied, isPulumiManaged } from "../inventory/adopt.ts";
 import { deliveredBy, DeliveredError, deliveryFix } from "../inventory/delivered.ts";
 import { guardData } from "../inventory/data-guards.ts";
 import { refuseForeign } from "../inventory/foreign.ts";
@@ -19,18 +19,12 @@ import {
   withoutThose,
 } from "../inventory/inventory.ts";
 import type { UnchangedCache } from "../kubernetes/unchanged-cache.ts";
-import { type Kubectl, KubectlError, LiveObjects } from "../kubernetes/kubectl.ts";
-import {
-  type DesiredObject,
-  identityOf,
-  keyOf,
-  isClusterScoped,
-  type KubeObject,
-  type ObjectIdentity,
-} from "../runtime/objects.ts";
-import { readRefusals, refusalError } from "../kubernetes/rejections.ts";
+import { type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
+import { type DesiredObject, identityOf, keyOf, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
+import { type Refusal, refusalError } from "../kubernetes/rejections.ts";
 import type { Target } from "../targets.ts";
-import { hasUnknown, isSecret, unknown, unknownPaths } from "../runtime/registration.ts";
+import { type DryRunObject, isSameObject, tryChanges } from "./dry-run.ts";
+import { isSecret, unknown, unknownPaths } from "../runtime/registration.ts";
 import { endedJobs, withoutGeneratedLabels } from "./one-off.ts";
 import { claimsReplicas, leavesReplicas, withLiveReplicas, withoutReplicas } from "../inventory/scale.ts";
 import type { Wave } from "../runtime/waves.ts";
@@ -65,6 +59,16 @@ export interface ChangePlan {
   readonly leaving: readonly ObjectIdentity[];
   /** Removed workloads that must stop before others get their claims. @default none */
   readonly replaced?: readonly KubeObject[];
+  /** Claims that a removed StatefulSet created, and that the program now has as objects. @default none */
+  readonly adopted?: readonly DesiredObject[];
+}
+
+/** How a stack is planned if Pulumi's engine writes its objects. */
+export interface PulumiStack {
+  /** The objects that the stack has created, in place of an inventory. */
+  readonly entries: readonly InventoryEntry[];
+  /** Decides on changes of immutable fields, for which Pulumi replaces an object. @throws unless it may replace all of them */
+  readonly allowReplacements: (refusals: readonly Refusal[]) => Promise<void>;
 }
 
 /**
@@ -73,6 +77,7 @@ export interface ChangePlan {
  * @param targets objects to change. @default the whole stack
  * @param same objects that are known to be unchanged. @default every object is compared with the cluster
  * @param allowsEmpty whether a workload may start without the data that it has now
+ * @param pulumi @default the direct engine writes the objects
  * @throws with the objects that the API server rejects, or the changes of volumes that are refused
  */
 export async function planChanges(
@@ -83,14 +88,20 @@ export async function planChanges(
   same?: UnchangedCache,
   allowsEmpty = false,
   rules?: DataRules,
+  pulumi?: PulumiStack,
 ): Promise<ChangePlan> {
   const inProgram = program.flatMap((wave) => wave.objects);
   const inventoryAt = inventoryIdentity(home.name);
-  const found = await kubectl.get([...inProgram.map(({ object }) => identityOf(object)), inventoryAt]);
+  const found = await kubectl.get([
+    ...inProgram.map(({ object }) => identityOf(object)),
+    ...(pulumi ? [] : [inventoryAt]),
+  ]);
   const leaving = found.filter(isLeavingAmong(found));
   const live = new LiveObjects(found.filter((object) => !leaving.includes(object)));
   const stored = live.find(inventoryAt);
-  const inventory = stored === undefined ? undefined : readInventory(stored);
+  const inventory = pulumi
+    ? { entries: pulumi.entries, outputs: {}, owner: home.owner }
+    : stored && readInventory(stored);
   if (inventory !== undefined && inventory.owner !== home.owner && home.takesOver !== true)
     throw new Error(`another run has just created a stack ${home.stack} in this cluster; run the command again`);
   const tool = deliveredBy(home.stack, found);
@@ -125,12 +136,18 @@ export async function planChanges(
   );
   const namespaces = namespacesAmong(inProgram.filter(exists));
   const requested = candidates.filter(({ live, dryRun }) => live === undefined || same?.has({ live, dryRun }) !== true);
-  const outcomes = await tryHandOver(kubectl, requested, await dryRunObjects(kubectl, requested, namespaces));
+  const { outcomes, refusals } = await tryChanges(kubectl, requested, namespaces);
+  if (pulumi === undefined ? refusals.length > 0 : refusals.some(({ isImmutable }) => !isImmutable))
+    throw refusalError(refusals);
+  await pulumi?.allowReplacements(refusals);
   const removals = await planRemovals(kubectl, home, known, [...entriesOf(program), ...(chosen?.others ?? [])]);
   const changes = all.map((candidate): ObjectChange => {
     const { desired, object } = candidate;
     if (isGone(candidate)) return { desired, action: "same", fields: [], live: undefined, object, ended: true };
-    const change = changeOf(candidate, outcomes);
+    const isRefused = refusals.some((refusal) => isSameObject(refusal.object, object));
+    const change: ObjectChange = isRefused
+      ? { ...candidate, action: "update", fields: [] }
+      : changeOf(candidate, outcomes, pulumi !== undefined);
     return chosen?.needed.has(desired.key) === true ? { ...change, needed: true } : change;
   });
   if (chosen === undefined)
@@ -143,7 +160,7 @@ export async function planChanges(
   const remembered = chosen === undefined ? [] : withoutThose(known, deleted);
   const desired = new Set([...all.map(({ desired }) => desired.key), keyOf(inventoryAt)]);
   const awaited = leaving.map(identityOf).filter((identity) => desired.has(keyOf(identity)));
-  return { waves, changes, removals, remembered, inventory, leaving: awaited, replaced };
+  return { waves, changes, removals, remembered, inventory, leaving: awaited, replaced, adopted };
 }
 
 /** Not even a hash of a secret is stored: a human-chosen value could be guessed from it. */
@@ -156,12 +173,8 @@ function isLeavingAmong(found: readonly KubeObject[]): (object: KubeObject) => b
   return (object) => marked.includes(object) || namespaces.has(object.metadata.namespace ?? "");
 }
 
-interface Candidate {
+interface Candidate extends DryRunObject {
   readonly desired: DesiredObject;
-  readonly live: KubeObject | undefined;
-  readonly object: KubeObject;
-  /** `object` with live or dummy values instead of unknown ones, for the dry run. */
-  readonly dryRun: KubeObject;
 }
 
 function candidateOf(desired: DesiredObject, live: KubeObject | undefined): Candidate {
@@ -188,43 +201,6 @@ function fillUnknowns(value: unknown, live: unknown): unknown {
   return mapValues(value, (item, key) => fillUnknowns(item, fields[key]));
 }
 
-/**
- * The result of a server-side dry run of each object. New objects are only validated, and only if they could be created
- * immediately: their namespace and kind must already exist.
- */
-async function dryRunObjects(
-  kubectl: Kubectl,
-  candidates: readonly Candidate[],
-  namespaces: ReadonlySet<string>,
-): Promise<LiveObjects> {
-  const existing = candidates.filter(({ live }) => live !== undefined).map(({ dryRun }) => dryRun);
-  const creatable = candidates.filter((candidate) => canTryCreation(candidate, namespaces)).map(({ dryRun }) => dryRun);
-  try {
-    return new LiveObjects(await kubectl.apply([...existing, ...creatable], { dryRun: true }));
-  } catch (error) {
-    if (!(error instanceof KubectlError)) throw error;
-    const refusals = readRefusals(error, [...existing, ...creatable]);
-    if (refusals.length > 0) throw refusalError(refusals);
-    if (creatable.length === 0) throw error;
-    // A new object may fail because another new one (a webhook, a quota) is missing, which is no reason to stop.
-    return new LiveObjects(await kubectl.apply(existing, { dryRun: true }));
-  }
-}
-
-/** Dry run for objects that the Pulumi CLI created, as if quorum already owned their fields. */
-async function tryHandOver(
-  kubectl: Kubectl,
-  candidates: readonly Candidate[],
-  outcomes: LiveObjects,
-): Promise<LiveObjects> {
-  const theirs = candidates.flatMap(({ live, dryRun }) => {
-    if (live === undefined || !isPulumiManaged(live)) return [];
-    return [withoutPulumiFields(outcomes.find(identityOf(dryRun)) ?? live, live, dryRun)];
-  });
-  return theirs.length === 0 ? outcomes : outcomes.overlaidBy(await kubectl.replace(theirs, { dryRun: true }));
-}
-
-const ownGroup = /^(v1|apps\/|batch\/|policy\/|autoscaling\/|[\w.]+\.k8s\.io\/)/;
 /** Namespaces that every cluster has. */
 const givenNamespaces = ["default", "kube-system", "kube-public", "kube-node-lease"];
 
@@ -234,14 +210,7 @@ function namespacesAmong(present: readonly DesiredObject[]): Set<string> {
   return new Set([...givenNamespaces, ...namespaces.map(({ object }) => object.metadata.name)]);
 }
 
-function canTryCreation({ object, live }: Candidate, namespaces: ReadonlySet<string>): boolean {
-  // Pods are checked against ServiceAccounts and quotas that may not exist yet; the server may not know custom resources yet.
-  if (live !== undefined || object.kind === "Pod" || hasUnknown(object) || !ownGroup.test(object.apiVersion))
-    return false;
-  return isClusterScoped(identityOf(object)) || namespaces.has(object.metadata.namespace ?? "");
-}
-
-function changeOf({ desired, live, object }: Candidate, outcomes: LiveObjects): ObjectChange {
+function changeOf({ desired, live, object }: Candidate, outcomes: LiveObjects, isForPulumi: boolean): ObjectChange {
   if (live === undefined) return { desired, action: "create", fields: [], live, object };
   const outcome = outcomes.find(identityOf(object)) ?? live;
   const known = diffObjects(live, outcome, desired.secretPaths);
@@ -253,7 +222,7 @@ function changeOf({ desired, live, object }: Candidate, outcomes: LiveObjects): 
     secret: object.kind === "Secret" || isSecret(secretFields, withoutPositions(path)),
   }));
   const fields = [...known, ...later];
-  const foreign = !isApplied(live) || isPulumiManaged(live);
+  const foreign = !isForPulumi && (!isApplied(live) || isPulumiManaged(live));
   return { desired, action: fields.length > 0 ? "update" : foreign ? "adopt" : "same", fields, live, object };
 }
 

@@ -4,7 +4,7 @@ import type { StackHome } from "../inventory/stack-home.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
 import { type Session, unchangedCache } from "../session/session.ts";
 import type { Wave } from "../runtime/waves.ts";
-import { type ChangePlan, type ObjectChange, planChanges } from "./changes.ts";
+import { type ChangePlan, type ObjectChange, planChanges, type PulumiStack } from "./changes.ts";
 
 /** Plans the changes of a session's objects, including the fields that kubectl added to them. Changes nothing. */
 export async function planStack(
@@ -12,6 +12,7 @@ export async function planStack(
   kubectl: Kubectl,
   home: StackHome,
   waves: readonly Wave[],
+  pulumi?: PulumiStack,
 ): Promise<ChangePlan> {
   const plan = await planChanges(
     kubectl,
@@ -21,6 +22,7 @@ export async function planStack(
     unchangedCache(session, home),
     session.allowsEmpty,
     dataRulesOf(session.config.values),
+    pulumi,
   );
   const found = await findKubectlFields(kubectl, plan.changes);
   const areRemoved = removesKubectlFields(session.config);

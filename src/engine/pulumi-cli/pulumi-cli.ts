@@ -1,46 +1,43 @@
 import { rmSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { checkedVariable } from "../../config/runner.ts";
+import { parseReference } from "../../oci/reference.ts";
+import { Repository } from "../../oci/repository.ts";
 import { count, parseJson } from "../../plan/util/index.ts";
-import { kubeconfigPath } from "../kubernetes/cluster-access.ts";
-import { removeSystemNamespace } from "../inventory/system-namespace.ts";
-import { stackLabel } from "../../../components/platform/managed-labels.ts";
-import { handToPulumi, isApplied, replaceAll } from "../inventory/adopt.ts";
-import { refuseForeign } from "../inventory/foreign.ts";
-import { findHome, OwnerQuestion } from "../inventory/find-home.ts";
-import { isOurs, plainHome, type StackHome } from "../inventory/stack-home.ts";
-import { withoutTag } from "../images/image-job.ts";
-import { inventoryIdentity, readInventory } from "../inventory/inventory.ts";
-import { type KubectlTarget, type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
-import { annotationsOf, servingKinds } from "../kubernetes/live-fields.ts";
-import { rollsBack, type GoodState, readGoodStates } from "../kubernetes/last-good.ts";
-import { type DesiredObject, identityOf, type KubeObject, pulumiId } from "../runtime/objects.ts";
-import type { Registration } from "../runtime/registration.ts";
-import { diagnoseDuring } from "./pulumi-diagnosis.ts";
-import { restoreByReplace, waitOrRollBack } from "../rollout/rollback.ts";
-import { claimOf, evaluate, openCluster, type Session } from "../session/session.ts";
+import { ExitError } from "../../system/errors.ts";
 import { writePrivate } from "../../system/files.ts";
-import { type ImportFile, createImportFile, withProgramInputs } from "./import-file.ts";
 import { lastLines } from "../../system/process.ts";
-import { expectSuccess, type OnStack, openCliStack, type PulumiSettings } from "./pulumi-stack.ts";
+import { withoutTasks } from "../../system/progress.ts";
+import type { Outputs, UpOptions } from "../engine.ts";
+import { withoutTag } from "../images/image-job.ts";
+import { findLosses, lossesOfRemoval } from "../inventory/data-loss.ts";
+import { keepClaims } from "../inventory/keep-claims.ts";
+import { kubeconfigPath } from "../kubernetes/cluster-access.ts";
+import type { KubectlTarget } from "../kubernetes/kubectl.ts";
+import { describe, pulumiId } from "../runtime/objects.ts";
+import type { Registration } from "../runtime/registration.ts";
+import { evaluate, openCluster } from "../session/session.ts";
+import type { Target } from "../targets.ts";
+import { type CheckedStack, checkStack } from "./check-stack.ts";
+import { type ImportFile, createImportFile, withProgramInputs } from "./import-file.ts";
+import { expectSuccess, failureOf, type OnStack, openCliStack, type PulumiSettings } from "./pulumi-stack.ts";
 import {
   type BuiltImage,
   type PulumiState,
   readPulumiState,
+  withClusterAccess,
   withoutObjects,
   withSshKey,
   withUndoneSteps,
 } from "./pulumi-state.ts";
-import { lossesOfDestroy, lossesOfPreview } from "./pulumi-losses.ts";
 import { targetFlags } from "./pulumi-targets.ts";
-import { parseReference } from "../../oci/reference.ts";
-import { Repository } from "../../oci/repository.ts";
-import type { Target } from "../targets.ts";
-import { withoutTasks } from "../../system/progress.ts";
+import { excludedFlags, staleObjects, stateEntries } from "./state-objects.ts";
+import { reportChecks, rolloutOf, supervise } from "./supervise.ts";
 
 /** The Pulumi CLI on a stack that exists. */
 export interface Pulumi {
   /** Deploys the stack; returns its outputs with secrets hidden. */
-  up(targets?: readonly Target[]): Promise<Readonly<Record<string, unknown>>>;
+  up(targets?: readonly Target[], hooks?: Partial<UpOptions>): Promise<Outputs>;
   preview(json: boolean, targets?: readonly Target[], expectsNoChange?: boolean): Promise<void>;
   outputs(showsSecrets: boolean): Promise<Readonly<Record<string, unknown>>>;
   /** Deletes everything that is not protected. */
@@ -62,14 +59,11 @@ const adopt = { PULUMI_K8S_UPSERT_EXISTING_OBJECTS: "true" };
 export async function openPulumi(options: PulumiSettings): Promise<Pulumi> {
   const { onStack, session, close } = await openCliStack(options);
   const settings = { ...options, session };
-  const show = async (args: readonly string[]) => expectSuccess(args[0] ?? "", await onStack(args, { inherit: true }));
   return {
-    up: async (targets = []) => upWith(onStack, settings, await targetFlags(targets, session)),
+    up: (targets = [], hooks = {}) => upWith(onStack, settings, targets, hooks),
     preview: async (json, targets = [], expectsNoChange = false) => {
       try {
-        await settings.guard?.(keepKubeconfig(readPulumiState(await exportState(onStack, "--show-secrets")), settings));
-        const flags = [...(json ? ["--json"] : []), ...(expectsNoChange ? ["--refresh", "--expect-no-changes"] : [])];
-        await show(["preview", ...flags, ...(await targetFlags(targets, session))]);
+        await previewWith(onStack, settings, { json, targets, expectsNoChange });
       } finally {
         close();
       }
@@ -78,15 +72,15 @@ export async function openPulumi(options: PulumiSettings): Promise<Pulumi> {
       try {
         // The outputs' commands name this file, which a new clone does not have.
         if (settings.existingCluster === undefined)
-          keepKubeconfig(readPulumiState(await exportState(onStack, "--show-secrets")), settings);
+          accessOf(readPulumiState(await exportState(onStack, "--show-secrets")), settings);
         return await readOutputs(onStack, ...(showsSecrets ? ["--show-secrets"] : []));
       } finally {
         close();
       }
     },
     down: async () => {
-      await confirmDestroy(onStack, settings);
-      await show(["destroy", "--yes", "--skip-preview", "--exclude-protected"]);
+      await prepareDestroy(onStack, settings);
+      await show(onStack, ["destroy", "--yes", "--skip-preview", "--exclude-protected"]);
     },
     forget: async (steps, stale) => {
       const state = withUndoneSteps(await exportState(onStack), steps, stale);
@@ -104,61 +98,113 @@ export async function openPulumi(options: PulumiSettings): Promise<Pulumi> {
   };
 }
 
+const show = async (onStack: OnStack, args: readonly string[]): Promise<void> =>
+  expectSuccess(args[0] ?? "", await onStack(args, { inherit: true }));
+
+async function previewWith(
+  onStack: OnStack,
+  settings: PulumiSettings,
+  { json, targets, expectsNoChange }: { json: boolean; targets: readonly Target[]; expectsNoChange: boolean },
+): Promise<void> {
+  const [state, session] = [await exportState(onStack, "--show-secrets"), await settings.session()];
+  const access = accessOf(readPulumiState(state), settings);
+  const checked = await checkStack(
+    { ...session, targets },
+    { access, state, isUp: false, mayBeDown: !expectsNoChange },
+  );
+  await reportChecks(session, checked);
+  const plan = checked.cluster?.plan;
+  const edited = plan === undefined ? [] : staleObjects(state, plan).filter(({ differs }) => differs);
+  const refreshes = expectsNoChange && withAccess(state, settings) === undefined;
+  for (const { identity } of edited)
+    session.log(
+      `! ${describe(identity)} is not as Pulumi's state has it, so this preview may omit its change; npx quorum up makes it`,
+    );
+  await show(onStack, [
+    "preview",
+    ...(json ? ["--json"] : []),
+    ...(refreshes ? ["--refresh"] : []),
+    ...(expectsNoChange ? ["--expect-no-changes"] : []),
+    ...(targets.length > 0 ? targetFlags(targets, checked.objects) : excludedFlags(state, checked, refreshes)),
+  ]);
+  const hasKubectlFields = plan?.changes.some(({ kubectlFields }) => kubectlFields?.areRemoved === true) === true;
+  if (expectsNoChange && (edited.length > 0 || hasKubectlFields))
+    throw new ExitError(
+      `stack ${session.config.stack} differs from its cluster; npx quorum up applies these changes`,
+      2,
+    );
+}
+
 async function upWith(
   onStack: OnStack,
   settings: PulumiSettings,
-  targets: readonly string[],
-): Promise<Readonly<Record<string, unknown>>> {
+  targets: readonly Target[],
+  { mirrorImages, beforeHostSteps, onRollout }: Partial<UpOptions>,
+): Promise<Outputs> {
   const exported = await exportState(onStack, "--show-secrets");
   const state = readPulumiState(exported);
-  const guarded = await settings.guard?.(keepKubeconfig(state, settings));
-  const key = await settings.sshKey?.();
-  const rekeyed = key === undefined ? undefined : withSshKey(exported, key);
-  if (rekeyed !== undefined) await importState(onStack, rekeyed, settings);
-  const inventory = state.isEmpty ? [] : await findInventory(state, settings);
-  const changedDirectly = (inventory ?? []).length > 0 ? keepKubeconfig(state, settings) : undefined;
-  const takenFrom = state.isEmpty ? await importFromCluster(onStack, settings) : changedDirectly;
-  const takesOver = takenFrom !== undefined;
+  const session = { ...(await settings.session()), targets };
+  // The hosts of a stack that the direct engine has created have its kubeconfig.
+  const access =
+    accessOf(state, settings) ??
+    (state.isEmpty ? (await evaluate({ ...session, skip: () => undefined }, "preview")).cluster : undefined);
+  const mayBeDown = settings.existingCluster === undefined;
+  await using checked = await checkStack(session, { access, state: exported, isUp: true, mayBeDown });
+  const { cluster } = checked;
+  const flags = targetFlags(targets, checked.objects);
+  const takesOver = cluster?.inventory !== undefined;
   if (takesOver && targets.length > 0)
     throw new Error(
       "the direct engine created this stack, and the Pulumi CLI can only adopt it completely; run up once without --target",
     );
-  const isStale = (takesOver && !state.isEmpty) || state.isStale;
+  if (cluster !== undefined && settings.confirm !== undefined)
+    await settings.confirm(await findLosses(cluster.kubectl, cluster.plan));
+  await mirrorImages?.();
+  if (targets.length === 0) await beforeHostSteps?.();
+
+  const key = await settings.sshKey?.();
+  const updated = key === undefined ? withAccess(exported, settings) : withSshKey(exported, key);
+  if (updated !== undefined) await importState(onStack, updated, settings);
+  if (state.isEmpty) await importFromCluster(onStack, checked, settings);
+  else if (takesOver) settings.log("the direct engine changed the stack last: the state is refreshed from the cluster");
+  const isStale = state.isStale || (takesOver && !state.isEmpty);
   // An expired kubeconfig cannot refresh anything: a host step first reads the new one.
-  const refreshesLater = isStale && inventory === undefined;
-  const flags = [...targets, ...(isStale && !refreshesLater ? ["--refresh"] : [])];
-  const env = takesOver || guarded?.adopts === true ? adopt : {};
-  await confirmLosses((args) => onStack(args, { env }), flags, state, settings);
-  if (takesOver) await takeFields(takenFrom, settings);
-  await guarded?.stopReplaced();
-  const known = state.isEmpty ? undefined : keepKubeconfig(state, settings);
-  const { generations, lastGood } = await rememberWorkloads(known, settings);
-  const change = ["up", "--yes", "--skip-preview"];
-  const runUp = () => withoutTasks(() => onStack([...change, ...flags], { inherit: true, env }));
-  const { result: up, lines: causes } = await withDiagnosis(runUp, known ?? settings.existingCluster, settings);
-  if (up.code === 0) await guarded?.removeKubectlFields?.();
-  const after = await exportState(onStack, "--show-secrets").then(readPulumiState, (error: unknown) => {
-    // The failure of `up` is the one to report.
-    if (up.code === 0) throw error;
-    return state;
+  const refreshesLater = isStale && cluster === undefined;
+  // Only these are refreshed, as a Job that its TTL has deleted would run again.
+  const stale = isStale || cluster === undefined ? [] : staleObjects(exported, cluster.plan);
+  if (stale.length > 0)
+    expectSuccess(
+      "refresh",
+      await onStack(["refresh", "--yes", "--skip-preview", ...stale.flatMap(({ urn }) => ["--target", urn])]),
+    );
+
+  const change = ["up", "--yes", "--skip-preview", ...flags];
+  const env = {
+    ...((takesOver || (cluster?.plan.adopted ?? []).length > 0) && adopt),
+    // The program checks the cluster itself, once its host steps have created or repaired it.
+    ...(cluster === undefined && { [checkedVariable]: "policy" }),
+  };
+  let after = state;
+  await supervise(session, checked, async () => {
+    const removed = cluster?.plan.removals.flatMap(({ entry, keptBecause }) =>
+      keptBecause === undefined ? entry : [],
+    );
+    if (cluster !== undefined) await keepClaims(removed ?? [], { ...session, kubectl: cluster.kubectl });
+    const args = [...change, ...(isStale && !refreshesLater ? ["--refresh"] : [])];
+    const failure = failureOf("up", await withoutTasks(() => onStack(args, { inherit: true, env })));
+    after = await exportState(onStack, "--show-secrets").then(readPulumiState, (error: unknown) => {
+      // The failure of `up` is the one to report.
+      if (failure === undefined) throw error;
+      return state;
+    });
+    const now = accessOf(after, settings);
+    const images = after.images.map(({ imageName, digest }) => `${withoutTag(imageName)}@${digest}`);
+    if (now !== undefined) await onRollout?.(rolloutOf(checked, images));
+    return { failure, access: now };
   });
-  const access = up.code === 0 ? keepKubeconfig(after, settings) : undefined;
-  // The provider ignores minReadySeconds, and considers a Deployment ready if its replicas changed together with its template.
-  const hasChanged = ({ metadata }: KubeObject) => generations.get(metadata["uid"]) !== metadata["generation"];
-  const isChecked = (workload: KubeObject) =>
-    rollsBack(workload) ||
-    (up.code === 0 &&
-      annotationsOf(workload)["pulumi.com/skipAwait"] !== "true" &&
-      (targets.length === 0 || hasChanged(workload)));
-  const cluster = access ?? known;
-  if (cluster !== undefined) await reportRollout(cluster, after.images, hasChanged, settings);
-  const spoilt = cluster === undefined ? "" : await checkWorkloads(cluster, isChecked, lastGood, settings);
-  expectSuccess("up", up, [...causes.filter((line) => !spoilt.includes(line)), spoilt].join("\n").trimEnd());
-  if (spoilt !== "") throw new Error(spoilt);
-  if (takesOver && access !== undefined) await forgetInventory(access, settings);
   // After a takeover the provider records in the state that it adopted the objects; without that, every preview would show a change.
   if (takesOver || refreshesLater)
-    expectSuccess("up", await onStack([...change, ...targets, ...(refreshesLater ? ["--refresh"] : [])]));
+    expectSuccess("up", await onStack([...change, ...(refreshesLater ? ["--refresh"] : [])]));
   await reportImages(after.images, settings);
   return readOutputs(onStack);
 }
@@ -169,29 +215,22 @@ async function readOutputs(onStack: OnStack, ...flags: string[]): Promise<Readon
   return parseJson(outputs.stdout, "pulumi's answer") as Record<string, unknown>;
 }
 
-/** Protected resources are kept in any case: the CLI refuses to delete them. */
-async function confirmLosses(
-  onStack: OnStack,
-  flags: readonly string[],
-  state: PulumiState,
-  settings: PulumiSettings,
-): Promise<void> {
-  const access = state.isEmpty ? undefined : keepKubeconfig(state, settings);
-  if (settings.confirm === undefined || access === undefined) return;
-  settings.log("checking for data loss with pulumi preview …");
-  const previewed = await onStack(["preview", "--json", ...flags]);
-  expectSuccess("preview", previewed);
-  const kubectl = await openCluster(await settings.session(), access);
-  await settings.confirm(await lossesOfPreview(kubectl, previewed.stdout));
-}
+/** A refresh and a destroy use the provider in the state, whose access may be outdated. Undefined if it is not. */
+const withAccess = (exported: string, { writtenAccess }: PulumiSettings): object | undefined =>
+  writtenAccess && withClusterAccess(exported, writtenAccess);
 
-async function confirmDestroy(onStack: OnStack, settings: PulumiSettings): Promise<void> {
-  if (settings.confirm === undefined) return;
+async function prepareDestroy(onStack: OnStack, settings: PulumiSettings): Promise<void> {
+  const { confirm, writtenAccess } = settings;
   const exported = await exportState(onStack, "--show-secrets");
-  const access = keepKubeconfig(readPulumiState(exported), settings);
-  if (access === undefined) return;
-  const kubectl = await openCluster(await settings.session(), access);
-  await settings.confirm(await lossesOfDestroy(kubectl, exported));
+  const state = readPulumiState(exported);
+  // Without a record, an edited context must not send the deletion to another cluster.
+  const isSame = writtenAccess === undefined || writtenAccess.isRecorded || writtenAccess.context === state.context;
+  const access = isSame ? accessOf(state, settings) : { kubeconfig: state.kubeconfig, context: state.context };
+  const removed = stateEntries(exported).filter(({ keep }) => keep === undefined);
+  if (confirm !== undefined && access !== undefined && removed.length > 0)
+    await confirm(await lossesOfRemoval(await openCluster(await settings.session(), access), removed));
+  const updated = isSame ? withAccess(exported, settings) : undefined;
+  if (updated !== undefined) await importState(onStack, updated, settings);
 }
 
 async function reportImages(images: readonly BuiltImage[], { workspace, pushed }: PulumiSettings): Promise<void> {
@@ -225,181 +264,21 @@ async function exportState(onStack: OnStack, ...flags: string[]): Promise<string
   return result.stdout;
 }
 
-/**
- * The direct engine's inventory, which exists if that engine was the last to change a stack that the CLI knows.
- *
- * @returns undefined if the cluster is unreachable: `up` itself may fix that
- */
-async function findInventory(state: PulumiState, settings: PulumiSettings): Promise<readonly KubeObject[] | undefined> {
-  const access = keepKubeconfig(state, settings);
-  if (access === undefined) return [];
-  const kubectl = await openCluster(await settings.session(), access);
-  const home = await homeIfReachable(kubectl, await settings.session(), undefined);
-  const found = home && (await kubectl.get([inventoryIdentity(home.name)]).catch(() => undefined));
-  if (found === undefined || found.length === 0) return found;
-  await (await settings.session()).checkEngine?.(kubectl);
-  settings.log("the direct engine changed the stack last: the state is refreshed from the cluster");
-  return found;
-}
-
-/** Undefined if the cluster is unreachable. */
-async function homeIfReachable(
-  kubectl: Kubectl,
-  session: Session,
-  desired: readonly DesiredObject[] | undefined,
-): Promise<StackHome | undefined> {
-  return findHome(kubectl, claimOf(session), desired).catch((error: unknown) => {
-    if (error instanceof OwnerQuestion) throw error;
-    return undefined;
-  });
-}
-
-/** @param access undefined if the run creates the cluster */
-async function withDiagnosis<Result extends { readonly code: number }>(
-  runUp: () => Promise<Result>,
-  access: KubectlTarget | undefined,
-  settings: PulumiSettings,
-): Promise<{ result: Result; lines: string[] }> {
-  if (access === undefined) return { result: await runUp(), lines: [] };
-  const session = await settings.session();
-  const kubectl = await openCluster(session, access);
-  const read = () => readWorkloads(kubectl, session, [{ apiVersion: "batch/v1", kind: "Job" }]);
-  return diagnoseDuring(runUp, read, { ...session, kubectl });
-}
-
-/** The stack's workloads in its cluster. */
-async function readWorkloads(
-  kubectl: Kubectl,
-  session: Session,
-  more: readonly { apiVersion: string; kind: string }[] = [],
-): Promise<KubeObject[]> {
-  const kinds = [...[...servingKinds].map((kind) => ({ apiVersion: "apps/v1", kind })), ...more];
-  const { stack, owner } = claimOf(session);
-  const labelled = await kubectl.listByLabel(kinds, `${stackLabel}=${stack}`);
-  return labelled.filter(({ metadata }) => isOurs(metadata.labels, plainHome(stack, owner)));
-}
-
-/** The stack's workloads before a run. */
-interface WorkloadsBefore {
-  /** By UID. */
-  readonly generations: ReadonlyMap<unknown, unknown>;
-  /** Of those with automatic rollback. */
-  readonly lastGood: ReadonlyMap<string, GoodState>;
-}
-
-async function rememberWorkloads(
-  access: KubectlTarget | undefined,
-  settings: PulumiSettings,
-): Promise<WorkloadsBefore> {
-  if (access === undefined) return { generations: new Map(), lastGood: new Map() };
-  const session = await settings.session();
-  const kubectl = await openCluster(session, access);
-  // A cluster that cannot be reached now may be one that `up` itself fixes.
-  const workloads = await readWorkloads(kubectl, session).catch(() => []);
-  return {
-    generations: new Map(workloads.map(({ metadata }) => [metadata["uid"], metadata["generation"]])),
-    lastGood: await readGoodStates(kubectl, workloads.filter(rollsBack)),
-  };
-}
-
-async function reportRollout(
-  access: KubectlTarget,
-  built: readonly BuiltImage[],
-  hasChanged: (workload: KubeObject) => boolean,
+/** Fills an empty state with the direct engine's objects, or else with objects that the stack retained when it was deleted. */
+async function importFromCluster(
+  onStack: OnStack,
+  { cluster, resources }: CheckedStack,
   settings: PulumiSettings,
 ): Promise<void> {
-  if (settings.onRollout === undefined) return;
-  const session = await settings.session();
-  // `checkWorkloads` reports a cluster that cannot be read.
-  const workloads = await readWorkloads(await openCluster(session, access), session).catch(() => []);
-  await settings.onRollout({
-    images: built.map(({ imageName, digest }) => `${withoutTag(imageName)}@${digest}`),
-    changed: workloads.filter(hasChanged).flatMap(({ metadata }) => metadata.labels?.["app"] ?? []),
-  });
-}
-
-/**
- * Waits for the selected workloads after a run, and rolls back those that it has broken.
- *
- * @returns what has failed; empty if all are ready
- */
-async function checkWorkloads(
-  access: KubectlTarget,
-  isChecked: (workload: KubeObject) => boolean,
-  before: ReadonlyMap<string, GoodState>,
-  settings: PulumiSettings,
-): Promise<string> {
-  const session = await settings.session();
-  const kubectl = await openCluster(session, access);
-  const { timeoutSeconds, services, log } = session;
-  try {
-    const workloads = (await readWorkloads(kubectl, session)).filter(isChecked);
-    await waitOrRollBack(workloads, {
-      kubectl,
-      log,
-      timeoutSeconds,
-      services,
-      before,
-      restore: restoreByReplace(kubectl),
-    });
-    return "";
-  } catch (error) {
-    if (!(error instanceof Error) || error.name === "Interrupted") throw error;
-    return error.message;
-  }
-}
-
-/** Before the first change by the CLI: a field that the direct engine still owned would stay when it is removed from the program. */
-async function takeFields(access: KubectlTarget, settings: PulumiSettings): Promise<void> {
-  const session = await settings.session();
-  const kubectl = await openCluster(session, access);
-  const { name } = await findHome(kubectl, claimOf(session), undefined);
-  const stored = await kubectl.get([inventoryIdentity(name)]);
-  const live = await kubectl.get(stored.flatMap((item) => readInventory(item).entries));
-  await replaceAll(kubectl, live, { transfer: handToPulumi, isLeft: isApplied });
-}
-
-/** From now on the CLI's state is authoritative; a leftover inventory would give the direct engine an outdated view of the stack. */
-async function forgetInventory(access: KubectlTarget, settings: PulumiSettings): Promise<void> {
-  const session = await settings.session();
-  const kubectl = await openCluster(session, access);
-  const { name } = await findHome(kubectl, claimOf(session), undefined);
-  await kubectl.remove([inventoryIdentity(name)], session.timeoutSeconds);
-  await removeSystemNamespace(kubectl, session.timeoutSeconds);
-}
-
-/**
- * Fills an empty state with the direct engine's objects, or else with objects that the stack retained when it was
- * deleted. Returns the cluster if the direct engine created them.
- */
-async function importFromCluster(onStack: OnStack, settings: PulumiSettings): Promise<KubectlTarget | undefined> {
-  const session = await settings.session();
-  const { resources, objects, cluster } = await evaluate(session, "preview");
-  if (cluster === undefined) return undefined;
-  const kubectl = await openCluster(session, cluster);
-  const home = await homeIfReachable(kubectl, session, objects);
-  if (home === undefined) return undefined;
-  await session.checkEngine?.(kubectl);
-  const inventoryAt = inventoryIdentity(home.name);
-  const desired = objects.map(({ object }) => identityOf(object));
-  const live = new LiveObjects(await kubectl.get([inventoryAt, ...desired]).catch(() => []));
-  const stored = live.find(inventoryAt);
-  const createdDirectly = stored !== undefined;
-  // The provider adopts everything that an import misses, so objects of others must be excluded.
-  if (createdDirectly)
-    refuseForeign(
-      objects.map((desired) => ({ desired, live: live.find(identityOf(desired.object)) })),
-      home,
-      readInventory(stored),
-    );
-  const present = objects.filter((desired) => {
-    const found = live.find(identityOf(desired.object));
-    return found !== undefined && (createdDirectly || wasRetained(desired, found, home));
-  });
-  if (!createdDirectly && present.length === 0) return undefined;
+  const createdDirectly = cluster?.inventory !== undefined;
+  // The provider fails to create objects that exist. The checks have refused those of others.
+  const present = (cluster?.plan.changes ?? []).filter(
+    ({ live, desired: { protect, retain } }) => live !== undefined && (createdDirectly || protect || retain),
+  );
+  if (!createdDirectly && present.length === 0) return;
   const file = createImportFile(
     resources,
-    present.map(({ urn, object }) => ({ urn, id: pulumiId(object) })),
+    present.map(({ desired: { urn, object } }) => ({ urn, id: pulumiId(object) })),
   );
   settings.log(
     createdDirectly
@@ -407,12 +286,6 @@ async function importFromCluster(onStack: OnStack, settings: PulumiSettings): Pr
       : `${count(present.length, "object")} of the stack remained in the cluster when it was deleted: importing into the Pulumi CLI's state`,
   );
   await importObjects(onStack, file, resources, settings);
-  return createdDirectly ? cluster : undefined;
-}
-
-/** Whether an object was retained when its stack was deleted, and belongs to this stack: the provider fails to create existing objects. */
-function wasRetained({ protect, retain }: DesiredObject, { metadata }: KubeObject, home: StackHome): boolean {
-  return (protect || retain) && isOurs(metadata.labels, home);
 }
 
 async function importObjects(
@@ -438,11 +311,14 @@ async function importObjects(
   }
 }
 
-/** Writes the kubeconfig to the same path as the direct engine, for users and for the local load balancer. */
-function keepKubeconfig(
-  { kubeconfig, context }: PulumiState,
-  { workspace, stack }: PulumiSettings,
+/**
+ * The stack's cluster; undefined if its hosts are not one yet. Their kubeconfig is written from the state to the same path as the direct
+ * engine's, for users and for the local load balancer.
+ */
+function accessOf(
+  { kubeconfig }: PulumiState,
+  { existingCluster, workspace, stack }: PulumiSettings,
 ): KubectlTarget | undefined {
-  if (kubeconfig === undefined) return context === undefined ? undefined : { context };
-  return { kubeconfig: kubeconfigPath(kubeconfig, workspace, stack.stack), context };
+  if (existingCluster !== undefined || kubeconfig === undefined) return existingCluster;
+  return { kubeconfig: kubeconfigPath(kubeconfig, workspace, stack.stack) };
 }

@@ -14,7 +14,7 @@ const versionOf = ({ metadata }: KubeObject): string => [metadata["uid"], metada
  * @param read the stack's workloads and Jobs
  * @returns the CLI's result, and the diagnosis after it if it has failed
  */
-export async function diagnoseDuring<Result extends { readonly code: number }>(
+export async function diagnoseDuring<Result extends { readonly failure: string | undefined }>(
   runCli: () => Promise<Result>,
   read: () => Promise<readonly KubeObject[]>,
   { kubectl, services, log }: Pick<WaitSettings, "kubectl" | "services" | "log">,
@@ -35,6 +35,6 @@ export async function diagnoseDuring<Result extends { readonly code: number }>(
     for (const line of (await observe(false)).news) log(maskSecrets(line));
   };
   const result = await repeatDuring(runCli, report, lookMilliseconds);
-  const last = result.code === 0 ? undefined : await observe(true).catch(() => undefined);
+  const last = result.failure === undefined ? undefined : await observe(true).catch(() => undefined);
   return { result, lines: (last?.diagnoses ?? []).flatMap(({ lines }) => lines).map(maskSecrets) };
 }

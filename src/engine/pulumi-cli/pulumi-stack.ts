@@ -1,18 +1,19 @@
 import { rmSync } from "node:fs";
 import { parseJson } from "../../plan/util/index.ts";
 import type { PushedImage } from "../images/image.ts";
-import type { DataLoss } from "../inventory/data-loss.ts";
 import type { KubectlTarget } from "../kubernetes/kubectl.ts";
-import type { Guarded } from "./pulumi-guards.ts";
 import type { Session } from "../session/session.ts";
 import type { Workspace } from "../../system/files.ts";
 import { lastLines, type ProcessOptions, type ProcessResult, runProcess } from "../../system/process.ts";
 import { type Backend, preparePulumiProject, type PulumiProject } from "./pulumi-project.ts";
 import type { PulumiConfig, StackOptions } from "../stack-file/read-stack.ts";
 
-export interface PulumiSettings extends Pick<Session, "onRollout"> {
-  /** The cluster of a stack that does not create its own, before the state has it. */
+export interface PulumiSettings {
+  /** The cluster of a stack that does not create its own. */
   readonly existingCluster?: KubectlTarget | undefined;
+  /** The same as the stack file has it, for the provider in the state. `isRecorded` is whether the cluster's identity has been verified. */
+  readonly writtenAccess?:
+    { readonly context: string; readonly kubeconfig?: string | undefined; readonly isRecorded: boolean } | undefined;
   /** Path of the CLI. */
   readonly program: string;
   /** Where the stack's state is. */
@@ -25,20 +26,13 @@ export interface PulumiSettings extends Pick<Session, "onRollout"> {
   readonly fullName?: string | undefined;
   /** Whether this is only a preview: a missing stack is then not created in the user's backend. @default false */
   readonly readOnly?: boolean;
-  /** The direct engine on the same stack; only used when one engine takes over from the other. */
+  /** Runs the checks of the same stack in this process. */
   readonly session: () => Promise<Session>;
   /** The user's own key for the hosts, which `up` puts into the state. @default the state's key stays */
   readonly sshKey?: () => Promise<string | undefined>;
   /** Called after each `up` with all images that the stack builds, as the CLI does not report which are new. @default none */
   readonly pushed?: (image: PushedImage) => Promise<void>;
-  /** Prompts before an `up` that permanently deletes data; throws if the user declines. @default no prompt */
-  readonly confirm?: ((losses: readonly DataLoss[]) => Promise<void>) | undefined;
-  /**
-   * Checks before a preview or an `up` that every workload keeps its data; throws if not. @default no check
-   *
-   * @param access the cluster in the state; undefined if the state has none
-   */
-  readonly guard?: (access: KubectlTarget | undefined) => Promise<Guarded | undefined>;
+  readonly confirm?: Session["confirm"];
   readonly log: (line: string) => void;
   /** Set for the CLI and its providers. @default nothing */
   readonly env?: Readonly<Record<string, string>>;
@@ -50,7 +44,7 @@ export type OnStack = (args: readonly string[], more?: ProcessOptions) => Promis
 /** An existing, configured stack of the CLI. */
 interface CliStack {
   readonly onStack: OnStack;
-  /** The direct engine on the same stack. */
+  /** Runs the checks of the same stack in this process, with its secrets. */
   readonly session: () => Promise<Session>;
   /** Removes anything that was only created for a preview. */
   readonly close: () => void;
@@ -63,9 +57,10 @@ export async function openCliStack(settings: PulumiSettings): Promise<CliStack> 
   if (backend !== "user" || settings.readOnly !== true) await createStack(run, name, backend);
   for (const { path, value } of project.secrets)
     expectSuccess(`config set ${path}`, await onStack(["config", "set", "--secret", "--path", path], { input: value }));
+  let session: Promise<Session> | undefined;
   return {
     onStack,
-    session: () => sessionWithSecrets(settings, onStack),
+    session: () => (session ??= sessionWithSecrets(settings, onStack)),
     close: () => {
       if (backend === "scratch") rmSync(project.directory, { recursive: true, force: true });
     },
@@ -128,9 +123,14 @@ async function sessionWithSecrets({ session }: PulumiSettings, onStack: OnStack)
   return { ...opened, config };
 }
 
-/** @throws with the CLI's last log lines unless it succeeded */
-export function expectSuccess(what: string, { code, stderr }: ProcessResult, more = ""): void {
-  if (code === 0) return;
+/** The CLI's last log lines; undefined if it succeeded. */
+export function failureOf(what: string, { code, stderr }: ProcessResult): string | undefined {
   const output = stderr === "" ? "see its output above" : lastLines(stderr, 5).join("\n");
-  throw new Error(`pulumi ${what} exited with code ${code}: ${output}${more === "" ? "" : `\n${more}`}`);
+  return code === 0 ? undefined : `pulumi ${what} exited with code ${code}: ${output}`;
+}
+
+/** @throws unless the CLI succeeded */
+export function expectSuccess(what: string, result: ProcessResult): void {
+  const failure = failureOf(what, result);
+  if (failure !== undefined) throw new Error(failure);
 }

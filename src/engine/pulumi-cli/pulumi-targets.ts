@@ -1,6 +1,4 @@
-import { renderObjects } from "../session/render-program.ts";
-import type { Session } from "../session/session.ts";
-import { identityOf } from "../runtime/objects.ts";
+import { type DesiredObject, identityOf } from "../runtime/objects.ts";
 import { isUrn, refuseUnmatched, type Target } from "../targets.ts";
 
 /**
@@ -8,17 +6,11 @@ import { isUrn, refuseUnmatched, type Target } from "../targets.ts";
  *
  * @throws naming a target that matches no object of the program; URNs are passed to the CLI unchanged
  */
-export async function targetFlags(
-  targets: readonly Target[],
-  session: () => Promise<Session>,
-): Promise<readonly string[]> {
+export function targetFlags(targets: readonly Target[], objects: readonly DesiredObject[]): string[] {
   const [given, named] = [targets.filter(({ text }) => isUrn(text)), targets.filter(({ text }) => !isUrn(text))];
   const urns = new Set(given.map(({ text }) => text));
-  if (named.length > 0) {
-    const objects = await renderObjects({ ...(await session()), log: () => undefined });
-    const known = objects.map(({ object, urn }) => ({ object: identityOf(object), urn }));
-    refuseUnmatched(named, known);
-    for (const { object, urn } of known) if (named.some(({ names }) => names(object, urn))) urns.add(urn);
-  }
+  const known = objects.map(({ object, urn }) => ({ object: identityOf(object), urn }));
+  refuseUnmatched(named, known);
+  for (const { object, urn } of known) if (named.some(({ names }) => names(object, urn))) urns.add(urn);
   return [...urns].flatMap((urn) => ["--target", urn]);
 }

@@ -6,8 +6,8 @@ import type { DirectMonitor } from "./monitor.ts";
 import { captureProgramOutput } from "./program-log.ts";
 
 export interface ProgramRun {
-  /** Path of the program's entry point. */
-  readonly program: string;
+  /** Path of the program's entry point, or the program itself. */
+  readonly program: string | (() => Promise<unknown>);
   readonly config: PulumiConfig;
   readonly monitor: DirectMonitor;
   readonly preview: boolean;
@@ -27,7 +27,9 @@ export async function runProgram(run: ProgramRun): Promise<void> {
   const stray = strayRejections();
   const endCapture = captureProgramOutput(run.log ?? (() => undefined));
   const program = async () => {
-    await runtime.runInPulumiStack(() => loadProgram(run.program) as Promise<Record<string, unknown>>);
+    const { program: main } = run;
+    const load = typeof main === "string" ? () => loadProgram(main) : main;
+    await runtime.runInPulumiStack(load as () => Promise<Record<string, unknown>>);
     await runtime.disconnect();
     // Node reports unhandled rejections only once nothing else is left to do in this turn.
     await new Promise((resolve) => setImmediate(resolve));

@@ -22,7 +22,7 @@ import { type DesiredObject, secretsOf } from "../runtime/objects.ts";
 import { collectObjects } from "../runtime/collect-objects.ts";
 import type { CachingKubectl } from "../kubernetes/caching-kubectl.ts";
 import type { Registration } from "../runtime/registration.ts";
-import { runProgram } from "../runtime/run-program.ts";
+import { type ProgramRun, runProgram } from "../runtime/run-program.ts";
 import { Ssh } from "../hosts/ssh.ts";
 import { planWaves, type Wave } from "../runtime/waves.ts";
 import type { Rollout } from "../engine.ts";
@@ -38,8 +38,7 @@ export interface Tools {
 export interface Session {
   readonly workspace: Workspace;
   readonly config: PulumiConfig;
-  /** Path of the program's entry point. */
-  readonly program: string;
+  readonly program: ProgramRun["program"];
   readonly tools: Tools;
   readonly timeoutSeconds: number;
   /** For the keys in a diagnosis. @default none */
@@ -118,9 +117,7 @@ export async function evaluate(session: Session, purpose: "up" | "preview" | "do
     (step) => step.host,
   ))
     reportTask({ name: `host ${host}`, state: "done", text: count(all.length, "step") });
-  const own = session.skip === undefined ? resources : withoutOtherClusters(resources, session.skip);
-  const all = collectObjects(own, config.stack, session.skip);
-  rememberSecrets(all.flatMap(secretsOf));
+  const all = objectsOf(session, resources);
   const objects = session.isDev === true ? withShortGracePeriod(all, images.results) : all;
   return {
     resources,
@@ -129,8 +126,18 @@ export async function evaluate(session: Session, purpose: "up" | "preview" | "do
     outputs,
     images: images.results,
     steps: steps.results,
-    cluster: findCluster(own, workspace, config.stack),
+    cluster: findCluster(ownResources(session, resources), workspace, config.stack),
   };
+}
+
+const ownResources = ({ skip }: Session, resources: readonly Registration[]): readonly Registration[] =>
+  skip === undefined ? resources : withoutOtherClusters(resources, skip);
+
+/** The objects among a program's resources. Their secrets are masked in all messages from now on. */
+export function objectsOf(session: Session, resources: readonly Registration[]): DesiredObject[] {
+  const objects = collectObjects(ownResources(session, resources), session.config.stack, session.skip);
+  rememberSecrets(objects.flatMap(secretsOf));
+  return objects;
 }
 
 export function imageProvider({ workspace, log, tools, pushed, loadsInto }: Session, preview: boolean): ImageProvider {

@@ -2,10 +2,9 @@ import { expect, test } from "vitest";
 import { planChanges } from "../../../src/engine/planner/changes.ts";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
 import { inventoryObject } from "../../../src/engine/inventory/inventory.ts";
-import { findLosses, deletedStatefulSets, lossLines } from "../../../src/engine/inventory/data-loss.ts";
+import { findLosses, lossesOfRemoval, lossLines } from "../../../src/engine/inventory/data-loss.ts";
 import { identityOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
-import { lossesOfDestroy, lossesOfPreview } from "../../../src/engine/pulumi-cli/pulumi-losses.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { desired, object } from "../../support/engine-objects.ts";
 
@@ -154,48 +153,9 @@ test("down loses a StatefulSet's claims through its retention policy or with the
   const claims = ["gone-0", "kept-0"].map((name) => claim(`data-${name}`, name));
   const lostBy = async (...all: KubeObject[]) => {
     const { kubectl } = new FakeCluster([...all, ...claims]);
-    const entries = all.map(identityOf);
-    const removals = entries.map((entry) => ({ entry, keptBecause: undefined }));
-    return lossLines(await findLosses(kubectl, { changes: await deletedStatefulSets(kubectl, entries), removals }));
+    return lossLines(await lossesOfRemoval(kubectl, all.map(identityOf)));
   };
   const [first, second] = ["data-gone-0", "data-kept-0"].map((name) => `claim ${name} (5Gi since 2026-12-01)`);
   expect(await lostBy(gone, retained)).toEqual([`  apps/v1 StatefulSet apps/gone: ${first}`]);
   expect(await lostBy(space, gone, retained)).toEqual([`  v1 Namespace apps: ${first}, ${second}`]);
-});
-
-test("the Pulumi CLI's destroy loses whatever its state marks as neither protected nor retained", async () => {
-  const volumes = ["a", "b", "c"].map((name) => claim(name, name));
-  const resources = volumes.map((inputs, index) => ({
-    type: "kubernetes:core/v1:PersistentVolumeClaim",
-    id: `apps/${inputs.metadata.name}`,
-    inputs,
-    ...[{}, { protect: true }, { retainOnDelete: true }][index],
-  }));
-  const { kubectl } = new FakeCluster(volumes);
-  expect(lossLines(await lossesOfDestroy(kubectl, JSON.stringify({ deployment: { resources } })))).toEqual([
-    "  v1 PersistentVolumeClaim apps/a: 5Gi since 2026-12-01",
-  ]);
-});
-
-test("the Pulumi CLI's up loses claims with their StatefulSet, which the direct engine keeps", async () => {
-  const state = (live: KubeObject, more: object = {}) => ({
-    type: `kubernetes:${live.apiVersion}:${live.kind}`,
-    id: `apps/${live.metadata.name}`,
-    inputs: live,
-    ...more,
-  });
-  const [gone, smaller, kept] = [database("gone", 1), database("smaller", 2), claim("kept", "v")];
-  const claims = ["gone-0", "smaller-0", "smaller-1"].map((name) => claim(`data-${name}`, name));
-  const { kubectl } = new FakeCluster([gone, smaller, kept, ...claims]);
-  const steps = [
-    { op: "same", oldState: state(kept) },
-    { op: "delete", oldState: state(kept, { retainOnDelete: true }) },
-    { op: "delete", oldState: state(gone) },
-    { op: "update", oldState: state(smaller), newState: state(database("smaller", 1)) },
-    { op: "delete", oldState: { type: "docker:index/image:Image", id: "app" } },
-  ];
-  expect(lossLines(await lossesOfPreview(kubectl, JSON.stringify({ steps })))).toEqual([
-    "  apps/v1 StatefulSet apps/gone: claim data-gone-0 (5Gi since 2026-12-01)",
-    "  apps/v1 StatefulSet apps/smaller: claim data-smaller-1 (5Gi since 2026-12-01)",
-  ]);
 });

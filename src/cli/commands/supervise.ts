@@ -1,0 +1,105 @@
+import { createInterface } from "node:readline";
+import * as pulumi from "@pulumi/pulumi";
+import { asPartial } from "../../config/runner.ts";
+import { defaultsOf } from "../../config/schema/editions.ts";
+import { kubeconfigPath, stackAccess } from "../../engine/kubernetes/cluster-access.ts";
+import { checkProgram, type RunningProgram, superviseProgram } from "../../engine/pulumi-cli/running-program.ts";
+import { enforce, evaluatePolicies } from "../../engine/session/enforce-policy.ts";
+import type { Session } from "../../engine/session/session.ts";
+import { workspace } from "../../engine/stack-file/load-stack.ts";
+import { RunningStack } from "../../engine/stack-file/running-stack.ts";
+import { isMapping, mapValues, parseJson } from "../../plan/util/index.ts";
+import type { DeployOptions } from "../../program/deploy-types.ts";
+import { deploy } from "../../program/deploy.ts";
+import type { ProgramMessage, SupervisorMessage, SupervisorRequest } from "../../program/supervisor.ts";
+import { describeFailure, exitCodeOf } from "../../system/errors.ts";
+import { displayTasks } from "../../system/progress.ts";
+import { reserveStdout } from "../../system/terminal.ts";
+import { addLineNumbers } from "../../config/stack-lines.ts";
+import { deployStack } from "../deploy-stack.ts";
+import { openSession } from "../open-engine.ts";
+import { readOptions } from "../options/options.ts";
+import type { Run } from "../run.ts";
+
+const send = (message: SupervisorMessage): void => void process.stdout.write(`${JSON.stringify(message)}\n`);
+const nothing = (): undefined => undefined;
+
+/** `quorum supervise`: the child process of `Supervisor`, which checks and ends a run of Pulumi's own `up` or `preview`. */
+export async function superviseCommand(argv: string[]): Promise<number> {
+  const options = readOptions("supervise", argv);
+  if (process.stdin.isTTY) throw new Error("only Pulumi runs this command; use: npx quorum up");
+  using _stdout = reserveStdout();
+  // Pulumi shows the progress.
+  using _progress = displayTasks({ isTerminal: false, show: nothing, finish: nothing, close: nothing });
+  const messages = readMessages();
+  try {
+    const request = (await messages.next()).value as SupervisorRequest | undefined;
+    if (request === undefined) return 0;
+    const stack = new RunningStack(request.config);
+    const run: Run = { options: { ...options, stack: stack.name }, stack, log: (log) => send({ log }) };
+    await superviseRun(run, request, messages as AsyncIterable<ProgramMessage>);
+    return 0;
+  } catch (error) {
+    send({ error: describeFailure(addLineNumbers(error), process.env["QUORUM_DEBUG"] === "1") });
+    return exitCodeOf(error);
+  } finally {
+    process.stdin.destroy();
+  }
+}
+
+async function* readMessages(): AsyncGenerator {
+  for await (const line of createInterface({ input: process.stdin })) yield parseJson(line, "the program's message");
+}
+
+async function superviseRun(
+  run: Run,
+  request: SupervisorRequest,
+  messages: AsyncIterable<ProgramMessage>,
+): Promise<void> {
+  const { mode, kubeconfig, isPartial } = request;
+  const config = run.stack.config();
+  const ownHosts =
+    kubeconfig === undefined ? undefined : { kubeconfig: kubeconfigPath(kubeconfig, workspace, run.stack.name) };
+  const program: RunningProgram = {
+    access: config.controlPlane.mode === "existing" ? stackAccess(config, workspace, run.stack.name) : ownHosts,
+    isUp: mode === "up",
+    mayBeDown: mode === "preview",
+    isPartial,
+    proceed: (passed) => send({ passed }),
+    messages,
+  };
+  const session: Session = {
+    ...(await openSession(run)),
+    config: isPartial ? asPartial(request.config) : request.config,
+    program: () => deploy(withUnknowns(request.variables) as DeployOptions),
+    enforcePolicy: mode === "checks" ? nothing : (objects, log) => enforceUnderPulumi(run, objects, log),
+  };
+  if (mode !== "up") return checkProgram(session, program);
+  const up = (hooks: Parameters<typeof superviseProgram>[2]) =>
+    superviseProgram(session, program, hooks).then(() => ({ outputs: {} }));
+  await deployStack(run, { from: "checkout" }, { pulumiUp: { up } });
+}
+
+/** Before edition 4, Pulumi's own commands deployed what a stack's name alone made mandatory. */
+function enforceUnderPulumi(
+  { stack }: Run,
+  objects: Parameters<typeof evaluatePolicies>[2],
+  log: Session["log"],
+): void {
+  const config = stack.config();
+  const report = evaluatePolicies(config, stack.name, objects);
+  const isStrict = defaultsOf(config.edition).isStrictUnderPulumi || config.policy.enforcement !== undefined;
+  if (isStrict || report.violations.every(({ level }) => level === "advisory")) return enforce(report, log);
+  enforce(
+    evaluatePolicies({ ...config, policy: { ...config.policy, enforcement: "advisory" } }, stack.name, objects),
+    log,
+  );
+  log(
+    `warning: stack ${stack.name} violates the policy; npx quorum up refuses that, and from quorum:edition 4 on, pulumi up does too`,
+  );
+}
+
+function withUnknowns(value: unknown): unknown {
+  if (value === null) return pulumi.output(pulumi.unknown);
+  return isMapping(value) ? mapValues(value, withUnknowns) : value;
+}

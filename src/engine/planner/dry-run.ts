@@ -1,0 +1,74 @@
+import { isPulumiManaged, withoutPulumiFields } from "../inventory/adopt.ts";
+import { type Kubectl, KubectlError, LiveObjects } from "../kubernetes/kubectl.ts";
+import { readRefusals, type Refusal } from "../kubernetes/rejections.ts";
+import { diffObjects } from "../runtime/object-diff.ts";
+import { identityOf, isClusterScoped, keyOf, type KubeObject } from "../runtime/objects.ts";
+import { hasUnknown } from "../runtime/registration.ts";
+
+/** An object of the program, as the API server is asked about it. */
+export interface DryRunObject {
+  readonly live: KubeObject | undefined;
+  readonly object: KubeObject;
+  /** `object` with live or dummy values instead of unknown ones. */
+  readonly dryRun: KubeObject;
+}
+
+export const isSameObject = (a: KubeObject, b: KubeObject): boolean => keyOf(identityOf(a)) === keyOf(identityOf(b));
+
+/**
+ * Tries objects in a server-side dry run.
+ *
+ * @param namespaces those that exist
+ * @returns the errors for the objects that the API server rejects, and the others as they would be afterwards
+ */
+export async function tryChanges(
+  kubectl: Kubectl,
+  objects: readonly DryRunObject[],
+  namespaces: ReadonlySet<string>,
+): Promise<{ outcomes: LiveObjects; refusals: Refusal[] }> {
+  const existing = objects.filter(({ live }) => live !== undefined);
+  const creatable = objects.filter((object) => canTryCreation(object, namespaces));
+  const tried = [...existing, ...creatable].map(({ dryRun }) => dryRun);
+  try {
+    const applied = new LiveObjects(await kubectl.apply(tried, { dryRun: true }));
+    return { outcomes: await tryHandOver(kubectl, existing, applied), refusals: [] };
+  } catch (error) {
+    if (!(error instanceof KubectlError)) throw error;
+    const refusals = readRefusals(error, tried);
+    if (refusals.length === 0 && creatable.length === 0) throw error;
+    // A new object may fail because another new one (a webhook, a quota) is missing, which is no reason to stop.
+    const others =
+      refusals.length === 0
+        ? existing
+        : objects.filter(({ dryRun }) => !refusals.some(({ object }) => object === dryRun));
+    const rest = await tryChanges(kubectl, others, namespaces);
+    return { ...rest, refusals: [...refusals, ...rest.refusals] };
+  }
+}
+
+/** Tries the removal of the fields that Pulumi's provider owns and the program no longer has, which a dry run of apply cannot show. */
+async function tryHandOver(
+  kubectl: Kubectl,
+  objects: readonly DryRunObject[],
+  applied: LiveObjects,
+): Promise<LiveObjects> {
+  const reduced = objects.flatMap(({ live, dryRun }) => {
+    if (live === undefined || !isPulumiManaged(live)) return [];
+    const outcome = applied.find(identityOf(dryRun)) ?? live;
+    const { metadata, ...rest } = withoutPulumiFields(outcome, live, dryRun);
+    // A controller may have written the object since it was read.
+    const object = { ...rest, metadata: { ...metadata, resourceVersion: undefined } };
+    return diffObjects(outcome, object).length === 0 ? [] : [object];
+  });
+  return reduced.length === 0 ? applied : applied.overlaidBy(await kubectl.replace(reduced, { dryRun: true }));
+}
+
+const ownGroup = /^(v1|apps\/|batch\/|policy\/|autoscaling\/|[\w.]+\.k8s\.io\/)/;
+
+/** New objects are only validated, and only if they could be created immediately: their namespace and kind must already exist. */
+function canTryCreation({ object, live }: DryRunObject, namespaces: ReadonlySet<string>): boolean {
+  // Pods are checked against ServiceAccounts and quotas that may not exist yet; the server may not know custom resources yet.
+  if (live !== undefined || object.kind === "Pod" || hasUnknown(object) || !ownGroup.test(object.apiVersion))
+    return false;
+  return isClusterScoped(identityOf(object)) || namespaces.has(object.metadata.namespace ?? "");
+}

@@ -1,0 +1,210 @@
+import { readFileSync } from "node:fs";
+import { stackLabel } from "../../../components/platform/stack-labels.ts";
+import { offline } from "../../config/offline.ts";
+import { defaultsOf } from "../../config/schema/editions.ts";
+import { kubeconfigStep } from "../../plan/control-plane/steps/index.ts";
+import { reappliedAnnotation } from "../../program/supervisor.ts";
+import { liveEntry } from "../inventory/adopt.ts";
+import { lossesOfRemoval } from "../inventory/data-loss.ts";
+import { findHome } from "../inventory/find-home.ts";
+import { type InventoryEntry, inventoryIdentity, readInventory, unionOf } from "../inventory/inventory.ts";
+import { Lease } from "../inventory/lease.ts";
+import { isOurs, plainHome, type StackHome } from "../inventory/stack-home.ts";
+import { isForbidden, type Kubectl, KubectlError, type KubectlTarget, NoResponseError } from "../kubernetes/kubectl.ts";
+import { servingKinds } from "../kubernetes/live-fields.ts";
+import { getMany } from "../kubernetes/read-objects.ts";
+import { immutableField, type Refusal, refusalError } from "../kubernetes/rejections.ts";
+import type { ChangePlan } from "../planner/changes.ts";
+import { planStack } from "../planner/plan-stack.ts";
+import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
+import { planWaves } from "../runtime/waves.ts";
+import {
+  claimOf,
+  type Evaluation,
+  evaluateWith,
+  imageProvider,
+  objectsOf,
+  openCluster,
+  type Session,
+} from "../session/session.ts";
+import { stateEntries } from "./state-objects.ts";
+
+/** A run of Pulumi's engine that is to be checked. */
+export interface PulumiRun {
+  /** Undefined while the stack's hosts are not a cluster. */
+  readonly access: KubectlTarget | undefined;
+  /** Whether it changes the cluster. It then takes the stack's Lease. */
+  readonly isUp: boolean;
+  /** Whether a cluster that cannot be read is only a warning, as for a preview, or if host steps may repair it. */
+  readonly mayBeDown: boolean;
+  /** The output of `pulumi stack export`. @default the stack's workloads are found by their labels */
+  readonly state?: string;
+  /** Whether the program has further objects, which the session's program does not create. @default false */
+  readonly isPartial?: boolean;
+}
+
+/** A stack in its cluster. */
+interface OpenStack {
+  readonly kubectl: Kubectl;
+  readonly home: StackHome;
+  /** The ConfigMap of the direct engine, if that engine was the last to change the stack. */
+  readonly inventory: KubeObject | undefined;
+}
+
+/** A stack that Pulumi's engine may change. Disposing it releases the Lease. */
+export interface CheckedStack extends Pick<Evaluation, "resources" | "objects">, AsyncDisposable {
+  /** Undefined if only the policy was checked. */
+  readonly cluster: (OpenStack & { readonly plan: ChangePlan }) | undefined;
+}
+
+/**
+ * Runs the checks of the direct engine for a run of Pulumi's: the policy, and the planner. Builds no image, and changes no object.
+ *
+ * @throws what the direct engine would throw
+ */
+export async function checkStack(session: Session, run: PulumiRun): Promise<CheckedStack> {
+  const stack = await openStack(session, run);
+  const program = await evaluateObjects(session, stack && run.access);
+  session.enforcePolicy?.(program.objects, session.log);
+  const lease = run.isUp && stack !== undefined ? await acquireIfPermitted(stack, session.log) : undefined;
+  const release = async () => lease?.release();
+  try {
+    const cluster = stack && { ...stack, plan: await planForPulumi(session, stack, program, run) };
+    return { ...program, cluster, [Symbol.asyncDispose]: release };
+  } catch (error) {
+    await release();
+    if (run.isUp || !isForbidden(error)) throw error;
+    session.log(`warning: only the policy is checked, as this account may not try the changes: ${firstLine(error)}`);
+    return { ...program, cluster: undefined, [Symbol.asyncDispose]: release };
+  }
+}
+
+const firstLine = (error: unknown): string => (error as Error).message.split("\n")[0] ?? "";
+
+async function openStack(session: Session, { access, mayBeDown }: PulumiRun): Promise<OpenStack | undefined> {
+  if (access === undefined) return undefined;
+  const kubectl = await openCluster(session, access);
+  const claim = claimOf(session);
+  try {
+    const home = await findHome(kubectl, claim, undefined);
+    const [inventory] = await kubectl.get([inventoryIdentity(home.name)]);
+    if (inventory !== undefined) await session.checkEngine?.(kubectl);
+    return { kubectl, home, inventory };
+  } catch (error) {
+    // An account for Pulumi may have no access to quorum's namespace.
+    if (isForbidden(error)) return { kubectl, home: plainHome(claim.stack, claim.owner), inventory: undefined };
+    if (!mayBeDown || !(error instanceof KubectlError || error instanceof NoResponseError)) throw error;
+    session.log(`warning: only the policy is checked for now, as the cluster cannot be read: ${firstLine(error)}`);
+    return undefined;
+  }
+}
+
+/** Runs the program without its providers: built images and the outputs of other resources are unknown. */
+async function evaluateObjects(
+  session: Session,
+  access: KubectlTarget | undefined,
+): Promise<Pick<Evaluation, "resources" | "objects">> {
+  const config = access === undefined ? offline(session.config) : session.config;
+  // Pulumi shows the program's messages, and creates the resources that are skipped.
+  const silent = { ...session, config, log: () => undefined, skip: () => undefined };
+  const images = imageProvider(session, true);
+  const outputsOf = (step: string) =>
+    step === `control-plane-${kubeconfigStep}` && access?.kubeconfig !== undefined
+      ? { stdout: readFileSync(access.kubeconfig, "utf8") }
+      : {};
+  const { resources } = await evaluateWith(
+    silent,
+    {
+      image: (resource) => Promise.resolve(images.unresolved(resource)),
+      hostStep: ({ name }) => Promise.resolve({ id: name, outputs: outputsOf(name) }),
+    },
+    true,
+  );
+  const ignored = `metadata.annotations["${reappliedAnnotation}"]`;
+  const objects = objectsOf(silent, resources);
+  return { resources, objects: objects.map((each) => ({ ...each, ignoreChanges: [...each.ignoreChanges, ignored] })) };
+}
+
+async function acquireIfPermitted({ kubectl, home }: OpenStack, log: Session["log"]): Promise<Lease | undefined> {
+  return Lease.acquire(kubectl, home.name).catch((error: unknown) => {
+    if (!isForbidden(error)) throw error;
+    log(
+      `warning: a restore is not kept from running at the same time, as the stack's Lease cannot be written: ${firstLine(error)}`,
+    );
+    return undefined;
+  });
+}
+
+async function planForPulumi(
+  session: Session,
+  stack: OpenStack,
+  program: Pick<Evaluation, "resources" | "objects">,
+  { state, isPartial = false }: PulumiRun,
+): Promise<ChangePlan> {
+  const { kubectl, home, inventory } = stack;
+  const inState = state === undefined ? [] : stateEntries(state, program);
+  const labelled = inState.length > 0 ? [] : await findWorkloads(stack, program.objects);
+  // Only services have their name as this label. Any other workload may be one of the program's further objects.
+  const known = labelled.filter(({ metadata }) => !isPartial || metadata.labels?.["app"] === metadata.name);
+  const direct = inventory === undefined ? [] : readInventory(inventory).entries;
+  const entries: InventoryEntry[] = unionOf(unionOf(known.map(liveEntry), direct), inState);
+  const allowReplacements = (refusals: readonly Refusal[]) => refuseReplacements(session, kubectl, refusals);
+  const { targets: given = [] } = session;
+  // Pulumi also takes the URNs of resources that are no objects.
+  const targets = given.filter(({ names }) =>
+    program.objects.some(({ object, urn }) => names(identityOf(object), urn)),
+  );
+  if (targets.length === 0 && given.length > 0)
+    return planStack({ ...session, targets }, kubectl, home, [], { entries: [], allowReplacements });
+  const plan = await planStack({ ...session, targets }, kubectl, home, planWaves(program.objects), {
+    entries,
+    allowReplacements,
+  });
+  // Kubernetes can change this field, but Pulumi's provider replaces the StatefulSet.
+  const field = "spec.revisionHistoryLimit";
+  const recreated = plan.changes.filter(
+    ({ object, fields }) => object.kind === "StatefulSet" && fields.some(({ path }) => path === field),
+  );
+  await allowReplacements(recreated.map(({ object }) => immutableField(object, field)));
+  return plan;
+}
+
+/** The stack's Deployments, StatefulSets and DaemonSets, by their labels. @param more other kinds to include */
+export async function findWorkloads(
+  { kubectl, home }: Pick<OpenStack, "kubectl" | "home">,
+  objects: Evaluation["objects"],
+  more: readonly { readonly apiVersion: string; readonly kind: string }[] = [],
+): Promise<KubeObject[]> {
+  const selector = `${stackLabel}=${home.stack}`;
+  const kinds = [...[...servingKinds].map((kind) => ({ apiVersion: "apps/v1", kind })), ...more];
+  const found = await kubectl.listByLabel(kinds, selector).catch(async (error: unknown) => {
+    // An account for some namespaces cannot list across all of them.
+    if (!isForbidden(error)) throw error;
+    const namespaces = new Set(
+      objects.flatMap(({ object }) => (servingKinds.has(object.kind) ? (object.metadata.namespace ?? []) : [])),
+    );
+    const names = kinds.map(({ kind }) => `${kind.toLowerCase()}s`).join();
+    return (await Promise.all([...namespaces].map((namespace) => getMany(kubectl, names, namespace, selector)))).flat();
+  });
+  return found.filter(({ metadata }) => isOurs(metadata.labels, home) && metadata["ownerReferences"] === undefined);
+}
+
+/** Before edition 4, Pulumi may still replace objects if no data are lost. */
+async function refuseReplacements(
+  { config, log }: Session,
+  kubectl: Kubectl,
+  refusals: readonly Refusal[],
+): Promise<void> {
+  if (refusals.length === 0) return;
+  const objects = refusals.map(({ object }) => identityOf(object));
+  if (
+    defaultsOf(Number(config.values["quorum:edition"] ?? 1)).isStrictUnderPulumi ||
+    objects.some(({ kind }) => kind.startsWith("PersistentVolume")) ||
+    (await lossesOfRemoval(kubectl, objects)).length > 0
+  )
+    throw refusalError(refusals);
+  for (const object of objects)
+    log(
+      `warning: Pulumi replaces ${describe(object)}, as an immutable field changes; from quorum:edition 4 on, that is refused`,
+    );
+}

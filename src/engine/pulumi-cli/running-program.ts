@@ -1,0 +1,89 @@
+import { list } from "../../plan/util/index.ts";
+import { type ProgramMessage, reappliedAnnotation } from "../../program/supervisor.ts";
+import { ExitError } from "../../system/errors.ts";
+import type { UpOptions } from "../engine.ts";
+import { liveEntry } from "../inventory/adopt.ts";
+import { keepClaims } from "../inventory/keep-claims.ts";
+import { isOurs } from "../inventory/stack-home.ts";
+import { annotationsOf } from "../kubernetes/live-fields.ts";
+import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
+import type { Session } from "../session/session.ts";
+import { type CheckedStack, checkStack, findWorkloads, type PulumiRun } from "./check-stack.ts";
+import { reportChecks, rolloutOf, supervise } from "./supervise.ts";
+
+/** The program of a plain `pulumi up` or `preview`, which waits for its checks before it declares an object. */
+export interface RunningProgram extends PulumiRun {
+  /** Lets it continue. @param reapplied the values of `reappliedAnnotation`, by `KIND/NAME` */
+  readonly proceed: (reapplied: Readonly<Record<string, string>>) => void;
+  readonly messages: AsyncIterable<ProgramMessage>;
+}
+
+const nameOf = ({ kind, metadata }: KubeObject): string => `${kind}/${metadata.name}`;
+
+/** Checks the run of a program, and lets it continue. @throws with what is refused */
+export async function checkProgram(session: Session, program: RunningProgram): Promise<void> {
+  const checked = await checkStack(session, { ...program, isUp: false });
+  refuseTransfers(checked);
+  await reportChecks(session, checked);
+  program.proceed(reappliedOf(checked));
+}
+
+/** Checks the run of a program, lets it continue, and ends it as quorum's own `up` of the Pulumi CLI. */
+export async function superviseProgram(
+  session: Session,
+  program: RunningProgram,
+  { onRollout }: UpOptions,
+): Promise<void> {
+  await using checked = await checkStack(session, program);
+  refuseTransfers(checked);
+  await supervise(session, checked, async () => {
+    program.proceed(reappliedOf(checked));
+    for await (const { images, declared } of program.messages) {
+      if (images !== undefined) await onRollout?.(rolloutOf(checked, images));
+      if (declared === undefined) continue;
+      await keepRemovedClaims(session, checked, new Set(declared));
+      return { failure: undefined };
+    }
+    return { failure: "pulumi up has failed" };
+  });
+}
+
+/** A program cannot tell whether `--target` includes the new workload, so it must not stop the old one. */
+function refuseTransfers({ cluster }: CheckedStack): void {
+  const { replaced = [] } = cluster?.plan ?? {};
+  if (replaced.length === 0) return;
+  throw new ExitError(
+    `another workload gets the volume of ${list(replaced.map(identityOf).map(describe))}, which must stop first, so no object was changed; deploy this change with npx quorum up`,
+    3,
+  );
+}
+
+/** After `dev`, Pulumi's state hides that objects have changed. Those that were applied again earlier keep their value, which is no change. */
+function reappliedOf({ cluster }: CheckedStack): Record<string, string> {
+  const version = cluster?.inventory?.metadata["resourceVersion"] as string | undefined;
+  const values = (cluster?.plan.changes ?? []).flatMap(({ action, live }) => {
+    if (live === undefined) return [];
+    const value =
+      (action === "update" && live.kind !== "Job" ? version : undefined) ?? annotationsOf(live)[reappliedAnnotation];
+    return value === undefined ? [] : [[nameOf(live), value] as const];
+  });
+  return Object.fromEntries(values);
+}
+
+async function keepRemovedClaims(
+  session: Session,
+  { cluster, objects }: CheckedStack,
+  declared: ReadonlySet<string>,
+): Promise<void> {
+  if (cluster === undefined) return;
+  const { kubectl, home } = cluster;
+  const isRemoved = (object: KubeObject) => isOurs(object.metadata.labels, home) && !declared.has(nameOf(object));
+  const sets = (await findWorkloads(cluster, objects)).filter(
+    (object) => object.kind === "StatefulSet" && isRemoved(object),
+  );
+  if (sets.length === 0) return;
+  const namespaces = await kubectl.get(
+    sets.map(({ metadata }) => ({ apiVersion: "v1", kind: "Namespace", name: metadata.namespace ?? "" })),
+  );
+  await keepClaims([...sets, ...namespaces.filter(isRemoved)].map(liveEntry), { ...session, kubectl });
+}

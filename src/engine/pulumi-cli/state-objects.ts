@@ -1,0 +1,63 @@
+import { valueAt } from "../../plan/util/index.ts";
+import type { InventoryEntry } from "../inventory/inventory.ts";
+import type { ChangePlan } from "../planner/changes.ts";
+import { identityOf, keyOf, type ObjectIdentity } from "../runtime/objects.ts";
+import { unknown } from "../runtime/registration.ts";
+import type { Evaluation } from "../session/session.ts";
+import type { CheckedStack } from "./check-stack.ts";
+import { parseState, type StateResource } from "./pulumi-state.ts";
+
+/** The objects of a Pulumi state as an inventory, without those that the program has but the planner skips. */
+export function stateEntries(exported: string, program?: Pick<Evaluation, "resources" | "objects">): InventoryEntry[] {
+  const skipped = new Set(program?.resources.map(({ urn }) => urn));
+  for (const { urn } of program?.objects ?? []) skipped.delete(urn);
+  return parseState(exported).resources.flatMap((resource) => {
+    const identity = skipped.has(resource.urn) ? undefined : identityIn(resource);
+    if (identity === undefined) return [];
+    const keep = resource.protect === true ? "protected" : resource.retainOnDelete === true ? "retained" : undefined;
+    // Pulumi has waited for each Job in its state, which its TTL may have deleted since.
+    return { ...identity, wave: 0, keep, ended: identity.kind === "Job" };
+  });
+}
+
+interface StaleObject {
+  readonly urn: string;
+  readonly identity: ObjectIdentity;
+  /** Whether it is known to differ from the program: it may only have a built image, which is unknown before the run. */
+  readonly differs: boolean;
+}
+
+/** The objects of a plan that others have deleted or changed since Pulumi wrote them, so that its state hides the difference. */
+export function staleObjects(exported: string, { changes }: ChangePlan): StaleObject[] {
+  const versionOf = (object: unknown) =>
+    valueAt(object, ["metadata", "generation"]) ?? valueAt(object, ["metadata", "resourceVersion"]);
+  const byKey = new Map(changes.map((change) => [keyOf(identityOf(change.object)), change]));
+  return parseState(exported).resources.flatMap((resource) => {
+    const identity = identityIn(resource);
+    const { action = "same", live, fields = [] } = (identity && byKey.get(keyOf(identity))) ?? {};
+    if (identity === undefined || action === "same") return [];
+    if (live !== undefined && versionOf(live) === versionOf(resource.outputs)) return [];
+    return { urn: resource.urn, identity, differs: live === undefined || fields.some(({ to }) => to !== unknown) };
+  });
+}
+
+/**
+ * Flags that keep a preview from showing what is no change: the removal of an image's build from the state, as its digest is pinned.
+ *
+ * @param refreshes whether the preview reads the cluster, where a Job that has succeeded may be deleted by now
+ */
+export function excludedFlags(exported: string, { resources, cluster }: CheckedStack, refreshes: boolean): string[] {
+  const declared = new Set(resources.map(({ urn }) => urn));
+  const isPinned = ({ urn, parent = "" }: StateResource) =>
+    parent.includes("quorum:image:AppImage::") && declared.has(parent) && !declared.has(urn);
+  const ended = (refreshes ? cluster?.plan.changes : undefined)?.filter((change) => change.ended === true) ?? [];
+  const urns = [...parseState(exported).resources.filter(isPinned), ...ended.map(({ desired }) => desired)];
+  return urns.flatMap(({ urn }) => ["--exclude", urn]);
+}
+
+function identityIn({ type, id = "", inputs = {} }: StateResource): ObjectIdentity | undefined {
+  const { apiVersion, kind } = inputs;
+  if (!type.startsWith("kubernetes:") || typeof apiVersion !== "string" || typeof kind !== "string") return undefined;
+  const [name = "", namespace] = id.split("/").reverse();
+  return { apiVersion, kind, name, ...(namespace !== undefined && { namespace }) };
+}

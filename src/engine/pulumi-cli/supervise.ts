@@ -1,0 +1,117 @@
+import type { Rollout } from "../engine.ts";
+import { handToPulumi, isApplied, replaceAll } from "../inventory/adopt.ts";
+import { stopReplaced } from "../inventory/data-guards.ts";
+import { findLosses, lossLines } from "../inventory/data-loss.ts";
+import { readInventory } from "../inventory/inventory.ts";
+import { withoutKubectlFields } from "../inventory/kubectl-fields.ts";
+import type { Kubectl, KubectlTarget } from "../kubernetes/kubectl.ts";
+import { type GoodState, readGoodStates, rollsBack } from "../kubernetes/last-good.ts";
+import { annotationsOf, servingKinds } from "../kubernetes/live-fields.ts";
+import { kubectlFieldsLines } from "../planner/report.ts";
+import { restoreByReplace, waitOrRollBack } from "../rollout/rollback.ts";
+import { identityOf, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
+import { unknown } from "../runtime/registration.ts";
+import { openCluster, type Session } from "../session/session.ts";
+import { type CheckedStack, findWorkloads } from "./check-stack.ts";
+import { diagnoseDuring } from "./pulumi-diagnosis.ts";
+
+/** Prints what a preview of Pulumi's does not show: fields from kubectl, and data that are deleted with their objects. */
+export async function reportChecks({ log }: Session, { cluster }: CheckedStack): Promise<void> {
+  if (cluster === undefined) return;
+  for (const line of kubectlFieldsLines(cluster.plan)) log(line);
+  const losses = await findLosses(cluster.kubectl, cluster.plan);
+  if (losses.length > 0) log(["warning: permanently lost with up:", ...lossLines(losses)].join("\n"));
+}
+
+/** The end of a run of Pulumi's engine. */
+export interface PulumiResult {
+  /** Undefined if it has succeeded. */
+  readonly failure: string | undefined;
+  /** The cluster, if the run has created or repaired it. @default that of the checks */
+  readonly access?: KubectlTarget | undefined;
+}
+
+/**
+ * Lets Pulumi's engine write the objects of a checked stack, and does around that what the direct engine does: it names the causes of
+ * failing pods, waits until the workloads are available, and rolls back those that the run has broken.
+ *
+ * @throws if Pulumi fails, or a workload does
+ */
+export async function supervise(
+  session: Session,
+  checked: CheckedStack,
+  write: () => Promise<PulumiResult>,
+): Promise<void> {
+  const { cluster, objects } = checked;
+  const { timeoutSeconds, log } = session;
+  const { changes = [] } = cluster?.plan ?? {};
+  const awaited = (cluster === undefined ? objects : changes).map(({ object }) => identityOf(object));
+  if (cluster === undefined) {
+    const { failure, access } = await write();
+    const lines =
+      access && (await checkWorkloads(session, await openCluster(session, access), awaited, failure, new Map()));
+    return refuseFailure([failure, lines]);
+  }
+  const { kubectl, plan, inventory } = cluster;
+  for (const line of kubectlFieldsLines(plan)) log(line);
+  // A field that the direct engine still owned would stay when it is removed from the program.
+  if (inventory !== undefined)
+    await replaceAll(kubectl, await kubectl.get(readInventory(inventory).entries), {
+      transfer: handToPulumi,
+      isLeft: isApplied,
+    });
+  await stopReplaced(plan.replaced ?? [], { kubectl, timeoutSeconds, log });
+  const before = await readGoodStates(kubectl, changes.flatMap(({ live }) => live ?? []).filter(rollsBack));
+  const read = () => findWorkloads(cluster, objects, [{ apiVersion: "batch/v1", kind: "Job" }]);
+  const { result, lines: causes } = await diagnoseDuring(write, read, { ...session, kubectl });
+  // Pulumi's provider neither shows nor removes the fields that kubectl added.
+  for (const { object, kubectlFields } of changes)
+    if (result.failure === undefined && kubectlFields?.areRemoved === true) {
+      const transfer = (live: KubeObject) => withoutKubectlFields(live, object);
+      await replaceAll(kubectl, await kubectl.get([identityOf(object)]), { transfer, isLeft: () => true });
+    }
+  const broken = await checkWorkloads(session, kubectl, awaited, result.failure, before);
+  refuseFailure([result.failure, ...causes.filter((line) => broken?.includes(line) !== true), broken]);
+  if (inventory === undefined) return;
+  // From now on Pulumi's state counts, and the inventory would give the direct engine an outdated view of the stack.
+  await kubectl.remove([identityOf(inventory)], timeoutSeconds);
+}
+
+function refuseFailure(lines: readonly (string | undefined)[]): void {
+  const given = lines.filter((line) => line !== undefined);
+  if (given.length > 0) throw new Error(given.join("\n"));
+}
+
+/**
+ * The provider ignores minReadySeconds, and considers a Deployment ready if its replicas changed together with its template.
+ *
+ * @returns what has failed; undefined if all are ready
+ */
+async function checkWorkloads(
+  { timeoutSeconds, services, log }: Session,
+  kubectl: Kubectl,
+  objects: readonly ObjectIdentity[],
+  failure: string | undefined,
+  before: ReadonlyMap<string, GoodState>,
+): Promise<string | undefined> {
+  const isAwaited = (workload: KubeObject) =>
+    rollsBack(workload) || (failure === undefined && annotationsOf(workload)["pulumi.com/skipAwait"] !== "true");
+  try {
+    const workloads = await kubectl.get(objects.filter(({ kind }) => servingKinds.has(kind)));
+    const restore = restoreByReplace(kubectl);
+    await waitOrRollBack(workloads.filter(isAwaited), { kubectl, log, timeoutSeconds, services, before, restore });
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof Error) || error.name === "Interrupted") throw error;
+    return error.message;
+  }
+}
+
+/** What a run deploys. Fields that depend on a built image do not count as changes, as the release compares its images itself. */
+export function rolloutOf({ cluster }: CheckedStack, images: readonly string[]): Rollout {
+  const changed = (cluster?.plan.changes ?? []).filter(
+    ({ action, object, fields }) =>
+      (action === "create" && object.kind !== "Job") || fields.some(({ to }) => to !== unknown),
+  );
+  return { images, changed: changed.flatMap(({ object }) => object.metadata.labels?.["app"] ?? []) };
+}

@@ -1,0 +1,50 @@
+import { join } from "node:path";
+import { isSecure } from "../../config/encrypted.ts";
+import { parseValue } from "../../config/parse.ts";
+import { sectionPrefix } from "../../config/stack-keys.ts";
+import { attempt, valueAt } from "../../plan/util/index.ts";
+import { Stack, workspace } from "./load-stack.ts";
+import type { PulumiConfig, StackSource } from "./read-stack.ts";
+
+/** A stack with the values that Pulumi has given its program. They may be from `--config-file` or the Automation API, so no file replaces them. */
+export class RunningStack extends Stack {
+  readonly #config: PulumiConfig;
+
+  constructor(config: PulumiConfig) {
+    const { project, stack } = config;
+    const file = join(workspace.root, `Pulumi.${stack}.yaml`);
+    super({ stack, source: { project: { name: project, defaults: {} }, file, text: "", values: sectionsOf(config) } });
+    this.#config = config;
+  }
+
+  override values(): PulumiConfig {
+    return this.#config;
+  }
+
+  override with(): Stack {
+    return this;
+  }
+}
+
+/** The sections as a stack file has them. Pulumi only says which sections contain a secret; the stack's usual file shows where. */
+function sectionsOf({ stack, values, secretKeys }: PulumiConfig): StackSource["values"] {
+  const usual = attempt(() => new Stack({ stack }));
+  const written = attempt(() => usual?.sections()) ?? {};
+  const { defaults = {} } = usual?.options.source.project ?? {};
+  const sections = Object.entries(values).flatMap(([key, text]): [string, unknown][] => {
+    if (!key.startsWith(`${sectionPrefix}:`) || (!(key in written) && defaults[key] === text)) return [];
+    const value = parseValue(text);
+    if (isWrittenAs(value, written[key])) return [[key, written[key]]];
+    return [[key, secretKeys.includes(key) ? { secure: "unset" } : value]];
+  });
+  return Object.fromEntries(sections);
+}
+
+function isWrittenAs(value: unknown, written: unknown): boolean {
+  if (isSecure(written)) return true;
+  if (typeof value !== "object" || value === null) return String(value) === String(written);
+  if (typeof written !== "object" || written === null) return false;
+  return Object.keys({ ...value, ...written }).every((key) =>
+    isWrittenAs(valueAt(value, [key]), valueAt(written, [key])),
+  );
+}
