@@ -147,6 +147,22 @@ describe("a rotation of a password that a server has stored", () => {
     expect(inputs).toHaveLength(1);
   });
 
+  test.each([
+    ["has no pod", []],
+    ["is starting", [{ metadata: { name: "db-1" }, status: { phase: "Pending" } }]],
+    ["is stopping", [{ metadata: { name: "db-1", deletionTimestamp: "2026-01-01" }, status: { phase: "Running" } }]],
+  ])("keeps the Secret while the database %s, as its clients would be locked out", async (_, items) => {
+    const { run, inputs } = fake({ workloads: [server("db", "postgres:18", "POSTGRES_PASSWORD")] });
+    const call: SecretRun["kubectl"]["call"] = (args, options) => {
+      if (args[1] === "pods") return Promise.resolve(JSON.stringify({ items }));
+      return args[2]?.startsWith("quorum-rotate") === true ? Promise.resolve("") : run.kubectl.call(args, options);
+    };
+    expect(await failureOf(() => rotateSecret({ ...run, kubectl: { call } }, "shop-database"))).toMatch(
+      /^db has 0 running pods of 1; start them all/,
+    );
+    expect(inputs.join()).not.toContain('"name":"shop-database"');
+  });
+
   test("stores the value before the database has it, and continues with it after a failure", async () => {
     const workloads = [server("db", "postgres:18", "POSTGRES_PASSWORD"), server("web", "shop:1", "POSTGRES_PASSWORD")];
     const { run } = fake({ workloads });

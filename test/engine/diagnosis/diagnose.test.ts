@@ -20,6 +20,7 @@ interface Scene {
   readonly state?: Fields;
   readonly container?: Fields;
   readonly pod?: Fields | false;
+  readonly isTerminating?: boolean;
   readonly workload?: Fields;
   readonly labels?: Fields;
   readonly log?: string;
@@ -53,7 +54,7 @@ async function linesOf(scene: Scene): Promise<string> {
     ...{ startupProbe: probe, readinessProbe: probe, livenessProbe: probe, ...container },
   };
   const status = { phase: "Running", containerStatuses: state && [{ name: "web", ready: false, ...state }], ...pod };
-  const metadata = { labels, creationTimestamp: ago(60) };
+  const metadata = { labels, creationTimestamp: ago(60), ...(scene.isTerminating && { deletionTimestamp: ago(1) }) };
   const pods = pod === false ? [] : [inApps("Pod", "web-1", { metadata, spec: { containers: [main] }, status })];
   const lists: Readonly<Record<string, readonly unknown[]>> = {
     events: events.map((event) => ({
@@ -115,6 +116,10 @@ describe("a crash", () => {
         ...["java.lang.IllegalStateException: no prices", ...frames.slice(0, 3), "    …"].map((line) => `  | ${line}`),
       ].join("\n"),
     );
+  });
+
+  test("of a pod that is being replaced says nothing about its workload", async () => {
+    expect(await crash("the old version's error", { isTerminating: true })).toBe("");
   });
 
   test("is quoted without secrets and without commands for the terminal", async () => {

@@ -29,3 +29,7 @@ it("external clients can connect to each exposed port, at the container's number
 it("a port can be exposed only once", () => {
   expect(() => planned({ port: 443, ports: [443] })).toThrow(/expose\.ports\.0 is 443, but .* already has that port/);
 });
+
+it("TCP and UDP can share the number of a port", () => {
+  expect(planned({ port: 8080, ports: [53, "53/UDP"] }).open).toEqual(["80/TCP", "53/TCP", "53/UDP"]);
+});

@@ -115,6 +115,9 @@ describe("folders", () => {
       ["grafana-dashboards-own-2", ["b.json"]],
       ["grafana-dashboards-own-3", ["d.json"]],
     ]);
+    // Any two of them fit.
+    const [three] = planDashboards([large("a", 400), large("b", 400), large("c", 400)]);
+    expect(three?.configMaps.map(({ data }) => Object.keys(data))).toEqual([["a.json", "b.json"], ["c.json"]]);
   });
 });
 
