@@ -14,8 +14,8 @@ export interface ProcessOptions {
   readonly evenIfInterrupted?: boolean;
   /** Kills the child process. */
   readonly signal?: AbortSignal | undefined;
-  /** The child uses this process's own terminal; nothing is captured. */
-  readonly inherit?: boolean;
+  /** The child uses this process's own terminal; nothing is captured, or with `messages` only its standard output. */
+  readonly inherit?: boolean | "messages";
 }
 
 export interface ProcessResult {
@@ -69,7 +69,7 @@ export function runProcess(
     const child = spawn(file, args, {
       cwd: options.cwd,
       env: { ...process.env, ...options.env },
-      stdio: options.inherit === true ? ["inherit", messageStream().fd, "inherit"] : "pipe",
+      stdio: options.inherit ? ["inherit", options.inherit === true ? messageStream().fd : "pipe", "inherit"] : "pipe",
     });
     const stop = () => child.kill("SIGTERM");
     options.signal?.addEventListener("abort", stop, { once: true });

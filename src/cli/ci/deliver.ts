@@ -1,12 +1,15 @@
 import { writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { parseArgs } from "node:util";
 import { Stack } from "../../engine/stack-file/load-stack.ts";
 import { list, mapOf, parseJson } from "../../plan/util/index.ts";
 import { ExitError } from "../../system/errors.ts";
 import { inTemporaryDirectory } from "../../system/files.ts";
 import { stackNameOf } from "../options/choose-stack.ts";
+import { optionTable } from "../options/option-table.ts";
 import { readWords } from "../options/options.ts";
+import { canPrompt } from "../options/prompt.ts";
 import { resolveUserPath } from "../options/user-path.ts";
 import { printLine } from "../output.ts";
 import { buildSettings, refuseOtherBuilds } from "../releases/build-settings.ts";
@@ -36,12 +39,7 @@ export async function deliver(argv: string[]): Promise<number> {
       const { code, stdout } =
         verified !== undefined && verified.code !== 0
           ? verified
-          : await runQuorum([
-              "up",
-              "--json",
-              ...flags,
-              ...flagsOf({ engine: options.engine, timeout: options.timeoutSeconds }),
-            ]);
+          : await runQuorum(["up", "--json", ...flags, ...optionsOfUp(argv)], { mayPrompt: canPrompt() });
       if (code !== 0) throw new ExitError(stopped(stacks, index), code);
       if (index > 0) continue;
       const { images = {} } = mapOf(mapOf(parseJson(stdout, "the output of up"))["outputs"]);
@@ -52,6 +50,16 @@ export async function deliver(argv: string[]): Promise<number> {
   });
   printLine(`delivered ${list(stacks)}`);
   return 0;
+}
+
+/** The options as they were typed, without those of `deliver` itself: some defaults of `up` depend on the stack. */
+function optionsOfUp(args: string[]): string[] {
+  const { tokens } = parseArgs({ args, options: optionTable, allowPositionals: true, tokens: true });
+  return tokens.flatMap((token) =>
+    token.kind !== "option" || ["images-from", "out"].includes(token.name)
+      ? []
+      : `--${token.name}${token.value === undefined ? "" : `=${token.value}`}`,
+  );
 }
 
 function stopped(stacks: readonly string[], index: number): string {

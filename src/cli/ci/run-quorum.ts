@@ -7,10 +7,11 @@ const write = (text: string): boolean => process.stderr.write(text);
 /** Runs a command in a process of its own, so that nothing of one stack reaches the next. Its messages are shown as it writes them. */
 export function runQuorum(
   args: readonly string[],
-  { launcher = join(packageRoot, "src/cli/launch.js"), cwd = projectRoot, showsOutput = false } = {},
+  { launcher = join(packageRoot, "src/cli/launch.js"), cwd = projectRoot, showsOutput = false, mayPrompt = false } = {},
 ): Promise<ProcessResult> {
   return runProcess(process.execPath, [launcher, ...args], {
     cwd,
+    inherit: mayPrompt && "messages",
     onStderr: write,
     ...(showsOutput && { onStdout: write }),
   });
