@@ -7,6 +7,7 @@ import { InputError, list, withoutKeys } from "../../plan/util/index.ts";
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import { chooseRelease } from "./choose-release.ts";
+import { openDeployedCluster } from "./deployed-cluster.ts";
 import { manifestsLocation, readManifestCommits } from "./git-history.ts";
 import { appChanges, otherChanges } from "./release-changes.ts";
 import { withoutSecrets } from "./release-secrets.ts";
@@ -20,8 +21,8 @@ import { stackImages } from "../supply-chain/stack-images.ts";
 /** Chooses the release, checks that it can be restored, and says what changes. */
 export async function restoreRelease(run: Run, number: number | undefined): Promise<Run> {
   const { stack, log } = run;
+  const { config, kubectl } = (await openDeployedCluster(run)) ?? (await openStackCluster(stack));
   await refuseDelivered(stack, () => revertFix(stack));
-  const { config, kubectl } = await openStackCluster(stack);
   const releases = await readReleases(kubectl, { stack: stack.name, owner: config.owner });
   const [latest] = releases;
   const unrecorded =

@@ -13,7 +13,6 @@ import { hasUnknown } from "../../engine/runtime/registration.ts";
 import { renderObjects } from "../../engine/session/render-program.ts";
 import { podsOf } from "../../plan/calls/index.ts";
 import { toolTitles } from "../../plan/delivery/index.ts";
-import { zeroDigest } from "../../plan/images/index.ts";
 import { jobLabel } from "../../plan/jobs/index.ts";
 import { list, mapOf, mapValues, withoutKeys } from "../../plan/util/index.ts";
 import { openStackCluster } from "../open-cluster.ts";
@@ -66,7 +65,7 @@ export async function readRunningApp(run: Run): Promise<RunningApp> {
   if (tool !== undefined) {
     log(`${toolTitles[tool]} delivers the app, so only the hosts change`);
     // The engine writes no object, so any digest will do to keep it from building.
-    const digests = mapValues(config.images.builds, () => zeroDigest);
+    const digests = mapValues(config.images.builds, () => `sha256:${"f".repeat(64)}`);
     return { run: rewritten(run, (sections) => withDigests(sections, digests)), changed: [] };
   }
   const { release, ...app } =
