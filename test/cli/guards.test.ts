@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { stringify } from "yaml";
@@ -10,7 +10,8 @@ import { readTarget } from "../../src/engine/targets.ts";
 import { desired, object } from "../support/engine-objects.ts";
 import { failureOf } from "../support/failure.ts";
 import { FakeCluster } from "../support/fake-kubectl.ts";
-import { fakeProgram } from "../support/fake-program.ts";
+import { fakeKubectl } from "../support/served-programs.ts";
+import type { StoredObject } from "../support/stored-cluster.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
 
 const image = `busybox@sha256:${"a".repeat(64)}`;
@@ -52,30 +53,19 @@ beforeEach(() => {
  *
  * @returns its exit code or its error, and its requests other than reads
  */
-async function run(line: string, labels: object, workloads: readonly object[] = []) {
+async function run(line: string, labels: object, workloads: readonly StoredObject[] = []) {
   const directory = temporaryDirectory();
   const at = (name: string) => join(directory, name);
-  const list = (items: readonly object[]) => `echo '${JSON.stringify({ kind: "List", items })}'`;
   writeFileSync(at("stack.yaml"), stringify({ config }));
-  fakeProgram(
-    "kubectl",
-    `case "$*" in
-  *"config view"*) echo '{}';;
-  *" get "*"-f -"*) if grep -q '"Namespace"'; then ${list([object("Namespace", "apps", { metadata: { labels } })])}; fi;;
-  *" get deployments"*) ${list(workloads)};;
-  *" get deployment "*) echo '${JSON.stringify(workloads[0] ?? {})}';;
-  *" get pvc "*) echo '{"metadata": {}}';;
-  *" get "*--ignore-not-found*) ;;
-  *" get "*) ${list([])};;
-  *) echo "$*" >>${at("writes")}; exit 1;;
-esac`,
-  );
+  const { cluster, writes } = await fakeKubectl();
+  const claim = object("PersistentVolumeClaim", "store-data", { namespace: "apps" });
+  cluster.put(object("Namespace", "apps", { metadata: { labels } }), claim, ...workloads);
   const [name = "", ...words] = line.replace("DIR", directory).split(" ");
   const handler = await commands[name]?.load();
   const result = await handler?.([...words, "--stack", "prod", "--config-file", at("stack.yaml")]).catch(
     (error: unknown) => (error as Error).message,
   );
-  return { result, writes: existsSync(at("writes")) ? readFileSync(at("writes"), "utf8") : "" };
+  return { result, writes: writes.join("\n") };
 }
 
 describe("in a namespace of another stack", () => {
@@ -100,6 +90,12 @@ describe("in a namespace of another stack", () => {
   ])("the labels %j give: %s", async (labels, message) => {
     expect((await run("exec store ls", labels)).result).toContain(message);
   });
+});
+
+test("backup restore --overwrite without --yes says what it would replace, and changes nothing", async () => {
+  const store = object("Deployment", "store", { apiVersion: "apps/v1", namespace: "apps", spec: { replicas: 1 } });
+  expect(await run("backup restore store/data --overwrite", own, [store])).toEqual({ result: 0, writes: "" });
+  expect(printed).toMatch(/stop deployment apps\/store[^]*REPLACE all of it[^]*nothing was changed; run it with --yes/);
 });
 
 describe("while a restore is unfinished", () => {

@@ -1,24 +1,12 @@
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { packageRoot } from "../../src/system/paths.ts";
-import { runProcess } from "../../src/system/process.ts";
+import { expect, test } from "vitest";
 import { fakeProgram } from "../support/fake-program.ts";
-import { temporaryDirectory, temporaryWorkspace } from "../support/temporary-files.ts";
+import { installedCopy } from "../support/installed-copy.ts";
+import { fakeKubectl } from "../support/served-programs.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
 
-/** A copy of quorum without a Pulumi.yaml, whose commands therefore work on the project of their directory. */
-const installed = mkdtempSync(join(tmpdir(), "quorum-engine-"));
-
-beforeAll(() => {
-  const filter = (path: string) => !path.includes("dashboards-ui");
-  for (const name of ["src", "components", "policy", "data", "index.ts", "package.json"])
-    cpSync(join(packageRoot, name), join(installed, name), { recursive: true, filter });
-  symlinkSync(join(packageRoot, "node_modules"), join(installed, "node_modules"));
-  // The launcher of a checkout would install its packages.
-  writeFileSync(join(installed, "src/cli/launch.js"), 'await import("./main.ts");\n');
-});
-afterAll(() => rmSync(installed, { recursive: true }));
+const runInClone = installedCopy();
 
 const stackFile = (value: string) => `config:
   quorum:edition: 3
@@ -31,13 +19,10 @@ const stackFile = (value: string) => `config:
 `;
 
 /** A cluster, and runners that have the Pulumi CLI. Each command runs in a new clone. */
-function runners() {
-  const [cluster, home] = [temporaryDirectory(), temporaryDirectory()];
+async function runners() {
+  await fakeKubectl();
+  const home = temporaryDirectory();
   const calls = join(home, "calls");
-  fakeProgram(
-    "kubectl",
-    `exec "${process.execPath}" "${join(packageRoot, "test/engine/fixtures/stored-kubectl.ts")}" "$@"`,
-  );
   fakeProgram(
     "pulumi",
     `echo "$1" >>${calls}
@@ -49,15 +34,9 @@ case "$1 $2" in
 esac`,
   );
   const run = async (line: string, { value = "one", backend = "" } = {}) => {
-    const { root } = temporaryWorkspace({
-      "Pulumi.yaml": `name: shop\nruntime: nodejs\nmain: ${join(installed, "index.ts")}\nconfig: { quorum:owner: shop-1 }\n`,
-      "Pulumi.staging.yaml": stackFile(value),
-    });
-    const login = { PULUMI_HOME: home, PULUMI_BACKEND_URL: backend, PULUMI_ACCESS_TOKEN: "" };
-    const env = { ...login, CI: "true", FAKE_CLUSTER: cluster };
-    const args = [join(installed, "src/cli/launch.js"), ...line.split(" ")];
-    const { code, stdout, stderr } = await runProcess(process.execPath, args, { cwd: root, env });
-    return { code, text: stdout + stderr, hasLocalState: existsSync(join(root, ".quorum/state")) };
+    const login = { PULUMI_HOME: home, PULUMI_BACKEND_URL: backend };
+    const { code, text, root } = await runInClone(line, { "Pulumi.staging.yaml": stackFile(value) }, login);
+    return { code, text, hasLocalState: existsSync(join(root, ".quorum/state")) };
   };
   return { run, pulumiCalls: () => (existsSync(calls) ? readFileSync(calls, "utf8") : "") };
 }
@@ -65,7 +44,7 @@ esac`,
 const succeeds = (text: string) => ({ code: 0, text: expect.stringContaining(text) as string, hasLocalState: false });
 
 test("without a login, each delivery continues the last one, although Pulumi is installed", async () => {
-  const { run, pulumiCalls } = runners();
+  const { run, pulumiCalls } = await runners();
   expect(await run("deliver staging")).toEqual(succeeds("engine: direct"));
   expect(await run("preview --stack staging --images-from staging --expect-no-changes")).toEqual(
     succeeds("engine: direct (the cluster has the stack's inventory)"),
@@ -76,7 +55,7 @@ test("without a login, each delivery continues the last one, although Pulumi is 
 }, 120_000);
 
 test("a stack of the Pulumi CLI tells other machines its backend, until --engine switches it", async () => {
-  const { run } = runners();
+  const { run } = await runners();
   expect(await run("up --stack staging", { backend: "s3://state" })).toEqual(succeeds("engine: Pulumi CLI"));
   expect(await run("up --stack staging")).toMatchObject({
     code: 1,

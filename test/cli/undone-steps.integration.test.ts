@@ -7,7 +7,7 @@ import { stateDir, packageRoot } from "../../src/system/paths.ts";
 import { fakeProgram } from "../support/fake-program.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
 
-test("the steps that an operation invalidates are marked in the Pulumi CLI's state before any SSH login", () => {
+test("the steps that an operation invalidates are marked in the Pulumi CLI's state before any host is changed", () => {
   const directory = temporaryDirectory();
   const at = (name: string) => join(directory, name);
   const config = {
@@ -32,7 +32,7 @@ test("the steps that an operation invalidates are marked in the Pulumi CLI's sta
     inputs: { update: "as it was" },
   });
   writeFileSync(at("state"), JSON.stringify({ deployment: { resources: ["a-init", "kubeconfig"].map(resource) } }));
-  fakeProgram("ssh", `cat >/dev/null; echo ssh >>${at("calls")}; echo quorum-operation`);
+  fakeProgram("ssh", `grep -q 'kubeadm certs renew' && echo ssh >>${at("calls")}; echo quorum-operation`);
   fakeProgram(
     "pulumi",
     `echo "$1 $2" >>${at("calls")}
@@ -41,14 +41,26 @@ case "$1 $2" in "stack output") echo {} ;; "stack export") cat ${at("state")} ;;
   // The CLI gets a copy of a stack's file that is not in the checkout.
   onTestFinished(() => rmSync(join(stateDir, "pulumi/Pulumi.undone-steps.yaml"), { force: true }));
   const cli = join(packageRoot, "src/cli/main.ts");
-  const renew = ["control-plane", "renew", "--stack", "undone-steps", "--config-file", at("stack.yaml")];
+  const renew = [
+    "control-plane",
+    "renew",
+    "--stack",
+    "undone-steps",
+    "--config-file",
+    at("stack.yaml"),
+    "--timeout",
+    "1",
+  ];
   const env = { ...process.env, PULUMI_BACKEND_URL: "file:///nowhere" };
   const ended = spawnSync(process.execPath, [cli, ...renew], { encoding: "utf8", env });
-  expect(ended).toMatchObject({ status: 0, stderr: "" });
+  // These hosts have no cluster, so the app to keep is unknown.
+  expect(ended.stderr).toMatch(
+    /the steps on the hosts are done, but the cluster has not responded .* nothing was deployed/,
+  );
   const calls = readFileSync(at("calls"), "utf8").trim().split("\n");
-  const firstLogin = calls.indexOf("ssh");
-  expect(calls.slice(firstLogin - 2, firstLogin)).toEqual(["stack export", "stack import"]);
-  expect(new Set(calls.slice(firstLogin))).toEqual(new Set(["ssh"]));
+  const firstChange = calls.indexOf("ssh");
+  expect(calls.slice(firstChange - 2, firstChange)).toEqual(["stack export", "stack import"]);
+  expect(new Set(calls.slice(firstChange))).toEqual(new Set(["ssh"]));
   const { deployment } = JSON.parse(readFileSync(at("imported"), "utf8")) as {
     deployment: { resources: { inputs: { update: string } }[] };
   };

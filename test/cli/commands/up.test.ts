@@ -6,6 +6,7 @@ import { stringify } from "yaml";
 import { packageRoot } from "../../../src/system/paths.ts";
 import { runProcess } from "../../../src/system/process.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
+import { fakeKubectl } from "../../support/served-programs.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 /** A module that logs each read of a file by the process. */
@@ -33,25 +34,12 @@ test.each(["direct", "cli"])("up with --engine %s reads the stack file once", as
   };
   writeFileSync(at("stack.yaml"), stringify({ config }));
   writeFileSync(at("cluster.shop.yaml"), "format: 1\n");
-  writeFileSync(at("applied"), "");
   writeFileSync(at("logger.mjs"), readLogger(at("stack.yaml"), at("reads")));
   fakeProgram(
     "pulumi",
     `case "$1 $2" in "stack export") echo '{"deployment": {}}';; "stack output" | "config --json") echo '{}';; esac`,
   );
-  // An empty cluster that accepts every object.
-  fakeProgram(
-    "kubectl",
-    `case "$*" in
-  *"config view"*) echo '{}';;
-  *"--raw /version"*) echo '{"gitVersion": "v1.36.2"}';;
-  *"--raw "*) echo "Error from server (NotFound): not found" >&2; exit 1;;
-  *" create "* | *" replace "* | *" --dry-run=server "*) cat;;
-  *" apply "*) cat >${at("applied")};;
-  *" get -f - "*) cat >/dev/null; cat ${at("applied")};;
-  *) cat >/dev/null; echo '{"kind": "List", "items": []}';;
-esac`,
-  );
+  await fakeKubectl();
   const logger = ["--import", pathToFileURL(at("logger.mjs")).href];
   const command = ["up", "--engine", engine, "--stack", "shop", "--config-file", at("stack.yaml")];
   const { code, stdout, stderr } = await runProcess(

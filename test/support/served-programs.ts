@@ -1,0 +1,70 @@
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
+import { onTestFinished } from "vitest";
+import { fakeProgram } from "./fake-program.ts";
+import { type Response, StoredCluster } from "./stored-cluster.ts";
+import { temporaryDirectory } from "./temporary-files.ts";
+
+/**
+ * Replaces a program with a function of the test, until that ends. Its client is a shell, as starting Node for each call would take most of
+ * a command's time.
+ *
+ * @param readsInput a pattern of the shell for the arguments with which the program reads its input
+ */
+async function serveProgram(
+  name: string,
+  readsInput: string,
+  respond: (args: readonly string[], input: string) => Response,
+): Promise<void> {
+  const server = createServer((socket) => {
+    let request = "";
+    socket.setEncoding("utf8").on("error", () => undefined);
+    socket.on("data", (text: string) => {
+      const [count, input = "", ...args] = (request += text).split("\0");
+      if (args.length <= Number(count)) return;
+      const response = respond(args.slice(0, -1), input);
+      socket.end(`${response.code}\n${response.text}`);
+    });
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  fakeProgram(
+    name,
+    `input=; case "$*" in ${readsInput}) input=$(cat);; esac
+exec 3<>/dev/tcp/127.0.0.1/${(server.address() as AddressInfo).port}
+printf '%s\\0' "$#" "$input" "$@" >&3
+read -r code <&3
+cat <&3 >&$((code ? 2 : 1))
+exit "$code"`,
+  );
+}
+
+/** An empty cluster behind the kubectl of this test. `writes` has each call that changes it. */
+export async function fakeKubectl(): Promise<{ cluster: StoredCluster; writes: string[] }> {
+  const [cluster, writes] = [new StoredCluster(temporaryDirectory()), [] as string[]];
+  await serveProgram("kubectl", '*"-f -"*', (args, input) => {
+    const isRead = args.some((word) => ["get", "config", "proxy", "logs", "--dry-run=server"].includes(word));
+    if (!isRead) writes.push(args.join(" "));
+    return cluster.kubectl(args, input);
+  });
+  return { cluster, writes };
+}
+
+const kubeconfig = JSON.stringify({
+  kind: "Config",
+  clusters: [{ name: "a", cluster: { server: "https://fake.invalid" } }],
+});
+
+/** Hosts behind the ssh of this test, on which every script succeeds. @returns the scripts that they have got */
+export async function fakeSsh(): Promise<string[]> {
+  const scripts: string[] = [];
+  await serveProgram("ssh", "*", (_, script) => {
+    scripts.push(script);
+    // A script first prints its marker, and a report ends with the name of its host.
+    const [, marker = ""] = /^echo (quorum-[a-z]+)$/m.exec(script) ?? [];
+    const [, host = ""] = /^ *echo "(host [a-z0-9-]+)"$/m.exec(script) ?? [];
+    const printsKubeconfig = marker === "quorum-step" || /^cat \S+admin\.conf$/m.test(script);
+    return { code: 0, text: `${marker}\n${printsKubeconfig ? kubeconfig : host}\n` };
+  });
+  return scripts;
+}

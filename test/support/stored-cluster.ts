@@ -1,0 +1,119 @@
+import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+export interface StoredObject {
+  readonly kind: string;
+  readonly metadata: {
+    readonly name: string;
+    readonly namespace?: string;
+    readonly labels?: Record<string, string>;
+    readonly [field: string]: unknown;
+  };
+  readonly spec?: { readonly replicas?: number; readonly suspend?: boolean; readonly [field: string]: unknown };
+  readonly [field: string]: unknown;
+}
+
+/** What a program has printed: on standard error if its exit code is not 0. */
+export interface Response {
+  readonly code: number;
+  readonly text: string;
+}
+
+/** A workload with this word in its specification never becomes ready, and such a Job fails. */
+export const broken = "never-ready";
+
+const verbs = /^(get|apply|create|replace|delete|patch|config|version|auth|proxy)$/;
+const keyOf = ({ kind, metadata }: StoredObject): string => [kind, metadata.namespace, metadata.name].join("_");
+const json = (value: unknown): Response => ({ code: 0, text: value === undefined ? "" : `${JSON.stringify(value)}\n` });
+
+/** A cluster for whole commands: each object is a file in a directory, and is ready at once. */
+export class StoredCluster {
+  readonly directory: string;
+
+  constructor(directory: string) {
+    this.directory = directory;
+  }
+
+  get objects(): StoredObject[] {
+    return readdirSync(this.directory)
+      .filter((name) => !name.startsWith("."))
+      .map((name) => JSON.parse(readFileSync(join(this.directory, name), "utf8")) as StoredObject);
+  }
+
+  /** Other calls may run at the same time, and must not read half a file. */
+  put(...objects: readonly StoredObject[]): void {
+    const temporary = join(this.directory, `.${process.pid}`);
+    for (const object of objects) {
+      writeFileSync(temporary, JSON.stringify(object));
+      renameSync(temporary, join(this.directory, keyOf(object)));
+    }
+  }
+
+  /** A namespace takes its objects with it. */
+  remove(...objects: readonly StoredObject[]): void {
+    const namespaces = objects.flatMap(({ kind, metadata }) => (kind === "Namespace" ? metadata.name : []));
+    const contained = this.objects.filter(({ metadata }) => namespaces.includes(metadata.namespace ?? ""));
+    for (const object of [...objects, ...contained]) rmSync(join(this.directory, keyOf(object)), { force: true });
+  }
+
+  /** @param input what `-f -` reads */
+  kubectl(all: readonly string[], input: string): Response {
+    const args = all.slice(all.findIndex((word) => verbs.test(word)));
+    const [verb = "", what = "", name = "-"] = args;
+    if (verb === "proxy" || (verb === "get" && what === "--raw"))
+      return { code: 1, text: "Error from server (NotFound): the server could not find the requested resource\n" };
+    if (verb === "delete" && what === "--raw") {
+      const isAtPath = ({ kind, metadata }: StoredObject) => name.endsWith(`/${pluralOf(kind)}/${metadata.name}`);
+      this.remove(...this.objects.filter(isAtPath));
+      return json({});
+    }
+    const given = input === "" ? undefined : (JSON.parse(input) as StoredObject & { items?: StoredObject[] });
+    const items = given === undefined ? undefined : (given.items ?? [given]);
+    if (verb === "get" || verb === "delete") {
+      const keys = items?.map(keyOf);
+      const found = this.objects.filter((object) => keys?.includes(keyOf(object)) ?? matches(object, args));
+      if (verb === "delete") this.remove(...found);
+      return json(items === undefined && !name.startsWith("-") ? found[0] : { kind: "List", items: found });
+    }
+    if (items === undefined) return json({});
+    const written = items.map(withStatus);
+    if (!args.includes("--dry-run=server")) this.put(...written);
+    return json(given?.items === undefined ? written[0] : { kind: "List", items: written });
+  }
+}
+
+function withStatus(object: StoredObject): StoredObject {
+  const { kind, spec = {} } = object;
+  const { replicas = 1 } = spec;
+  const isBroken = JSON.stringify(spec).includes(broken);
+  const ready = isBroken ? 0 : replicas;
+  const counts = { replicas, updatedReplicas: replicas, readyReplicas: ready, availableReplicas: ready };
+  const hasEnded = kind === "Job" && spec.suspend !== true;
+  const conditions = hasEnded ? [{ type: isBroken ? "Failed" : "Complete", status: "True" }] : [];
+  const status = { observedGeneration: 1, phase: kind === "Namespace" ? "Active" : "Bound", ...counts, conditions };
+  const managedFields = [{ manager: "quorum", operation: "Apply" }];
+  const metadata = { ...object.metadata, uid: keyOf(object), generation: 1, resourceVersion: "1", managedFields };
+  const bound = kind === "PersistentVolumeClaim" && { spec: { ...spec, volumeName: keyOf(object) } };
+  return { ...object, metadata, ...bound, status };
+}
+
+const pluralOf = (kind: string): string => `${kind.toLowerCase().replace(/y$/, "ie").replace(/s$/, "se")}s`;
+
+/** Whether the kinds, name, namespace and selector of a command select an object. */
+function matches({ kind, metadata }: StoredObject, args: readonly string[]): boolean {
+  const [, what = "", name = "-"] = args;
+  const option = (...names: string[]) => args.find((_, index) => names.includes(args[index - 1] ?? ""));
+  const kinds = what.split(",").map((each) => each.replace(/\..*/, "").replace(/^pvc$/, "persistentvolumeclaim"));
+  const labels = { ...metadata.labels, ...(kind === "Namespace" && { "kubernetes.io/metadata.name": metadata.name }) };
+  const terms = [...(option("-l", "--selector") ?? "").matchAll(/([^,= ]+)(?:=([^,]*)| in \(([^)]*)\))?/g)];
+  return (
+    kinds.some((each) => [kind.toLowerCase(), pluralOf(kind)].includes(each.toLowerCase())) &&
+    (name.startsWith("-") || name === metadata.name) &&
+    (option("-n", "--namespace") ?? metadata.namespace) === metadata.namespace &&
+    terms.every(([, label, value, values]) =>
+      Object.entries(labels).some(
+        ([key, own]) => key === label && ((value ?? values)?.split(",").includes(own) ?? true),
+      ),
+    )
+  );
+}
