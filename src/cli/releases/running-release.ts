@@ -8,7 +8,7 @@ import { podsOf } from "../../plan/calls/index.ts";
 import { parseImage, ownRepository } from "../../plan/images/index.ts";
 import { digestsOf, type Release } from "./release.ts";
 
-/** The builds of which services run another image than a release has: `dev` and a plain `pulumi up` record nothing. */
+/** The builds of which services run another image than a release has: `dev` records nothing. */
 export async function findUnrecordedImages(
   kubectl: Kubectl,
   config: Config,
