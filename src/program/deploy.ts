@@ -23,7 +23,7 @@ import { warnAboutDeniedCalls } from "./preflight/refused-calls.ts";
 import { warnAboutRefusedPods } from "./preflight/refused-pods.ts";
 import { checkRootUsers } from "./preflight/root-users.ts";
 import { checkProgramValues, withProgramValues } from "./program-values.ts";
-import { Supervisor } from "./supervisor.ts";
+import { isPulumiEngine, Supervisor } from "./supervisor.ts";
 import { createTraffic } from "./traffic.ts";
 import { objectTransformations } from "./transformations.ts";
 import { logWarnings } from "./warnings.ts";
@@ -42,8 +42,7 @@ export async function deploy(options: DeployOptions = {}): Promise<StackOutputs>
     return await declareStack(options, supervisor);
   } catch (error) {
     await supervisor?.abort();
-    if (!pulumi.runtime.hasEngine() || pulumi.RunError.isInstance(error) || pulumi.ResourceError.isInstance(error))
-      throw error;
+    if (!isPulumiEngine() || pulumi.RunError.isInstance(error) || pulumi.ResourceError.isInstance(error)) throw error;
     // Pulumi prints any other error with its stack trace and all its properties.
     throw new pulumi.RunError(describeFailure(addLineNumbers(error), process.env["QUORUM_DEBUG"] === "1"));
   }
@@ -75,8 +74,8 @@ async function declareStack(options: DeployOptions, supervisor: Supervisor | und
   const platform = await createObjects({ ...context, config: withProgramValues(context.config, values) });
   await extend?.({ provider: context.provider, namespace: platform.nameOf("apps") });
   if (!isPartial(pulumi.runtime.allConfig())) await patches.check();
-  // Not awaited, as the objects may depend on resources that the user's program declares later. Pulumi reports its rejection.
-  void supervisor?.finish(context);
+  // Not awaited, as the objects may depend on resources that the user's program declares later.
+  supervisor?.finish(context);
 
   return stackOutputs(context, services);
 }

@@ -5,8 +5,7 @@ import { createInterface } from "node:readline";
 import * as pulumi from "@pulumi/pulumi";
 import type { ClusterAccess } from "../../components/control-plane/control-plane.ts";
 import { change } from "../../components/platform/managed-labels.ts";
-import { isOffline } from "../config/offline.ts";
-import { checkedVariable } from "../config/runner.ts";
+import { checkedVariable, runnerOf } from "../config/runner.ts";
 import type { Metadata } from "../plan/cluster/index.ts";
 import { isMapping, mapValues, parseJson } from "../plan/util/index.ts";
 import { packageRoot, projectRoot } from "../system/paths.ts";
@@ -17,6 +16,10 @@ import { secretKeys } from "./load-config.ts";
 
 /** An annotation whose new value makes Pulumi apply an object again, although its state shows no change. */
 export const reappliedAnnotation = "quorum.dev/reapplied";
+
+/** Whether Pulumi's engine runs the program, also as an inline program of the Automation API, for which `hasEngine` is false. */
+export const isPulumiEngine = (): boolean =>
+  runnerOf(pulumi.runtime.allConfig()) !== "direct" && pulumi.runtime.getEngine() !== undefined;
 
 /** The first line that the supervisor reads. */
 export interface SupervisorRequest {
@@ -67,13 +70,14 @@ export class Supervisor {
     readonly resource: pulumi.Resource;
   }[] = [];
   readonly #mode: SupervisorRequest["mode"];
-  #reapplied: Readonly<Record<string, string>> = {};
+  /** Undefined until the checks have passed. */
+  #reapplied: Readonly<Record<string, string>> | undefined;
 
   /** @returns undefined with the direct engine and with mocks, and if a command of quorum has run the checks */
   static start(): Supervisor | undefined {
     const checked = process.env[checkedVariable];
     const isPreview = pulumi.runtime.isDryRun();
-    if (!pulumi.runtime.hasEngine() || isOffline(pulumi.runtime.allConfig())) return undefined;
+    if (!isPulumiEngine()) return undefined;
     if (checked === undefined) return new Supervisor(isPreview ? "preview" : "up");
     return checked === "policy" ? new Supervisor("checks") : undefined;
   }
@@ -123,9 +127,8 @@ export class Supervisor {
       this.#onPassed = resolve;
       this.#ended.then(() => reject(new pulumi.RunError("quorum supervise has ended without a result")), reject);
     });
-    // After a failed resource nothing resolves any more, and the program must still end.
+    // If the program ends before its objects are written, the end of its input tells the supervisor.
     this.#keepAlive(false);
-    process.once("beforeExit", () => void this.abort());
   }
 
   /** Notes each object, and annotates those that Pulumi must apply again. */
@@ -133,9 +136,9 @@ export class Supervisor {
     const { kind, metadata } = props as { readonly kind?: string; readonly metadata?: pulumi.Input<Metadata> };
     if (!type.startsWith("kubernetes:") || kind === undefined || metadata === undefined) return undefined;
     this.#objects.push({ kind, metadata, resource });
-    if (!Object.keys(this.#reapplied).some((key) => key.startsWith(`${kind}/`))) return undefined;
+    if (!Object.keys(this.#reapplied ?? {}).some((key) => key.startsWith(`${kind}/`))) return undefined;
     const annotated = change(metadata, (known) => {
-      const value = this.#reapplied[`${kind}/${known.name}`];
+      const value = this.#reapplied?.[`${kind}/${known.name}`];
       return value === undefined
         ? known
         : { ...known, annotations: { ...known.annotations, [reappliedAnnotation]: value } };
@@ -143,13 +146,20 @@ export class Supervisor {
     return { props: { ...props, metadata: annotated }, opts };
   };
 
-  /**
-   * Ends the deployment once Pulumi has written the objects that are declared by now.
-   *
-   * @throws RunError if a workload, a first backup or a certificate fails
-   */
-  async finish({ config, images }: StackContext): Promise<void> {
+  /** Ends the deployment once Pulumi has written the objects that are declared by now. The program fails if that end does. */
+  finish(context: StackContext): void {
     if (this.#mode !== "up") return;
+    const done = pulumi.runtime.rpcKeepAlive();
+    // Pulumi reports a failed resource itself, and an unhandled rejection as the program's error.
+    void this.#reportWritten(context)
+      .then(
+        () => this.#ended,
+        () => this.abort(),
+      )
+      .finally(() => setImmediate(done));
+  }
+
+  async #reportWritten({ config, images }: StackContext): Promise<void> {
     const references = Object.keys(config.images.builds).map(images.of);
     this.#send({ images: (await knownValue(pulumi.all(references))) ?? [] });
     const written = this.#objects.map(async ({ kind, metadata, resource }) => {
@@ -158,14 +168,14 @@ export class Supervisor {
     });
     this.#send({ declared: await Promise.all(written) });
     this.#keepAlive(true);
-    await this.#ended;
   }
 
   /** Tells the supervisor that the run has failed, and waits until it has recorded that. */
   async abort(): Promise<void> {
+    const isRunning = this.#reapplied !== undefined && this.#child.exitCode === null;
     this.#keepAlive(true);
     this.#child.stdin.end();
-    await this.#ended.catch((error: unknown) => error);
+    await this.#ended.catch((error: unknown) => isRunning && pulumi.log.warn((error as Error).message));
   }
 
   #send(message: SupervisorRequest | ProgramMessage): void {

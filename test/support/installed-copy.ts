@@ -21,6 +21,8 @@ export type RunInClone = (
   line: string,
   files: Readonly<Record<string, string | Sections>>,
   env?: Readonly<Record<string, string>>,
+  /** Runs instead of the command line. */
+  script?: string,
 ) => Promise<CommandRun>;
 
 /** For the tests of a file: a copy of quorum without a Pulumi.yaml, whose commands therefore work on the project of their directory. */
@@ -38,11 +40,11 @@ export function installedCopy(): RunInClone {
   const project = `name: shop\nruntime: nodejs\nmain: ${join(installed, "index.ts")}\nconfig: { quorum:owner: shop-1 }\n`;
   const textOf = (sections: Sections) =>
     stringify({ config: Object.fromEntries(Object.entries(sections).map(([key, value]) => [`quorum:${key}`, value])) });
-  return async (line, files, env = {}) => {
+  return async (line, files, env = {}, script = join(installed, "src/cli/launch.js")) => {
     const texts = Object.entries(files).map(([name, file]) => [name, typeof file === "string" ? file : textOf(file)]);
     const { root } = temporaryWorkspace({ "Pulumi.yaml": project, ...(Object.fromEntries(texts) as object) });
     const noLogin = { PULUMI_HOME: join(root, ".pulumi"), PULUMI_BACKEND_URL: "", PULUMI_ACCESS_TOKEN: "" };
-    const args = [join(installed, "src/cli/launch.js"), ...line.split(" ")];
+    const args = [script, ...line.split(" ")];
     const { code, stdout, stderr } = await runProcess(process.execPath, args, {
       cwd: root,
       env: { ...noLogin, CI: "true", NODE_COMPILE_CACHE: join(installed, "compiled"), ...env },

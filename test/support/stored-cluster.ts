@@ -73,9 +73,18 @@ export class StoredCluster {
       const keys = items?.map(keyOf);
       const found = this.objects.filter((object) => keys?.includes(keyOf(object)) ?? matches(object, args));
       if (verb === "delete") this.remove(...found);
+      else if (
+        found.length === 0 &&
+        items === undefined &&
+        !name.startsWith("-") &&
+        !args.includes("--ignore-not-found")
+      )
+        return { code: 1, text: `Error from server (NotFound): ${what} "${name}" not found\n` };
       return json(items === undefined && !name.startsWith("-") ? found[0] : { kind: "List", items: found });
     }
     if (items === undefined) return json({});
+    if (verb === "create" && this.objects.some((object) => items.map(keyOf).includes(keyOf(object))))
+      return { code: 1, text: "Error from server (AlreadyExists): the object already exists\n" };
     const written = items.map(withStatus);
     if (!args.includes("--dry-run=server")) this.put(...written);
     return json(given?.items === undefined ? written[0] : { kind: "List", items: written });

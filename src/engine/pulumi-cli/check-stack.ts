@@ -4,13 +4,14 @@ import { offline } from "../../config/offline.ts";
 import { defaultsOf } from "../../config/schema/editions.ts";
 import { kubeconfigStep } from "../../plan/control-plane/steps/index.ts";
 import { reappliedAnnotation } from "../../program/supervisor.ts";
+import { Interrupted } from "../../system/errors.ts";
 import { liveEntry } from "../inventory/adopt.ts";
 import { lossesOfRemoval } from "../inventory/data-loss.ts";
 import { findHome } from "../inventory/find-home.ts";
 import { type InventoryEntry, inventoryIdentity, readInventory, unionOf } from "../inventory/inventory.ts";
 import { Lease } from "../inventory/lease.ts";
 import { isOurs, plainHome, type StackHome } from "../inventory/stack-home.ts";
-import { isForbidden, type Kubectl, KubectlError, type KubectlTarget, NoResponseError } from "../kubernetes/kubectl.ts";
+import { isForbidden, type Kubectl, type KubectlTarget } from "../kubernetes/kubectl.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
 import { getMany } from "../kubernetes/read-objects.ts";
 import { immutableField, type Refusal, refusalError } from "../kubernetes/rejections.ts";
@@ -64,6 +65,7 @@ export interface CheckedStack extends Pick<Evaluation, "resources" | "objects">,
  */
 export async function checkStack(session: Session, run: PulumiRun): Promise<CheckedStack> {
   const stack = await openStack(session, run);
+  if (stack?.inventory !== undefined) await session.checkEngine?.(stack.kubectl);
   const program = await evaluateObjects(session, stack && run.access);
   session.enforcePolicy?.(program.objects, session.log);
   const lease = run.isUp && stack !== undefined ? await acquireIfPermitted(stack, session.log) : undefined;
@@ -88,12 +90,11 @@ async function openStack(session: Session, { access, mayBeDown }: PulumiRun): Pr
   try {
     const home = await findHome(kubectl, claim, undefined);
     const [inventory] = await kubectl.get([inventoryIdentity(home.name)]);
-    if (inventory !== undefined) await session.checkEngine?.(kubectl);
     return { kubectl, home, inventory };
   } catch (error) {
     // An account for Pulumi may have no access to quorum's namespace.
     if (isForbidden(error)) return { kubectl, home: plainHome(claim.stack, claim.owner), inventory: undefined };
-    if (!mayBeDown || !(error instanceof KubectlError || error instanceof NoResponseError)) throw error;
+    if (!mayBeDown || error instanceof Interrupted) throw error;
     session.log(`warning: only the policy is checked for now, as the cluster cannot be read: ${firstLine(error)}`);
     return undefined;
   }

@@ -13,13 +13,22 @@ async function openOn(stacks: string, looksOnly: boolean, { fullName = "dev", to
     "Pulumi.dev.yaml": `config: { quorum:images: { registry: r }, quorum:token: ${token} }\n`,
   });
   const calls = join(workspace.stateDir, "calls");
-  const program = fakeProgram("pulumi", `echo "$PULUMI_BACKEND_URL|$*" >>${calls}`);
+  const program = fakeProgram(
+    "pulumi",
+    `case "$1 $2" in "config --json" | "stack export") echo '{}';; *) echo "$PULUMI_BACKEND_URL|$*" >>${calls};; esac`,
+  );
+  const unused = () => Promise.reject(new Error("a program without resources needs no tool"));
+  const session = {
+    ...{ workspace, timeoutSeconds: 1, log: () => undefined, tools: { kubectl: unused, docker: unused } },
+    config: { project: "quorum", stack: "dev", values: {}, secretKeys: [] },
+    program: () => Promise.resolve({}),
+  };
   const lines: string[] = [];
   const cli = await openPulumi({
     ...{ program, workspace, stack: { stack: "dev" }, fullName, readOnly: looksOnly },
     backend: "user",
     isNew: stacks !== fullName,
-    session: () => Promise.reject(new Error("nothing is asked of the direct engine")),
+    session: () => Promise.resolve(session),
     log: (line) => lines.push(line),
   });
   return { cli, lines, workspace, calls: () => readFileSync(calls, "utf8").trim().split("\n") };

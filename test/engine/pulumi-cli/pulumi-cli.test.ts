@@ -14,12 +14,14 @@ import { openPulumi } from "../../../src/engine/pulumi-cli/pulumi-cli.ts";
 import { backendAddress, fileBackendUrl } from "../../../src/engine/stack-file/backend.ts";
 import { preparePulumiProject } from "../../../src/engine/pulumi-cli/pulumi-project.ts";
 import { readPulumiState, withSshKey, withUndoneSteps } from "../../../src/engine/pulumi-cli/pulumi-state.ts";
+import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { type Registration, unknown } from "../../../src/engine/runtime/registration.ts";
 import { readTarget } from "../../../src/engine/targets.ts";
 import { kubernetes, object, registration } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { loginTo } from "../../support/pulumi-login.ts";
+import { fakeKubectl } from "../../support/served-programs.ts";
 import { temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const files = {
@@ -401,21 +403,27 @@ describe("up with the Pulumi CLI", () => {
   /** A fake pulumi that records its calls and responds from files, and a fake kubectl with the given objects. */
   async function openOn(options: {
     exports: string[];
-    live: object[];
+    live: KubeObject[];
     /** The program's objects. @default two ConfigMaps */
     objects?: object[];
     importFails?: boolean;
     /** Whether the cluster accepts the state's kubeconfig before the first `up`. @default true */
     kubeconfigWorks?: boolean;
-    /** The cluster's objects after a failed `up`, until something is replaced. */
-    liveAfterFailure?: object[];
-    /** Steps of a preview, which are passed to the prompt about losses. @default there is no prompt */
-    steps?: object[];
+    /** The Deployment apps/web after an `up`, which then fails. */
+    liveAfterFailure?: object;
+    /** Whether there is a prompt about losses, which is declined. @default false */
+    prompts?: boolean;
+    /** @default 1 */
+    edition?: number;
+    /** An error of the API server for each object with this text in it. */
+    rejects?: readonly [text: string, error: string];
     /** Whether the callback for pushed images fails. @default false */
     pushFails?: boolean;
   }) {
     const workspace = temporaryWorkspace({ ...files, "Pulumi.dev.yaml": "config:\n  quorum:token: {secure: x}\n" });
     loginTo(undefined);
+    const { cluster, writes } = await fakeKubectl();
+    cluster.put(...options.live);
     options.exports.forEach((text, index) => writeFileSync(join(workspace.stateDir, `export-${index}`), text));
     const pulumi = fakeProgram(
       "pulumi",
@@ -425,25 +433,25 @@ case "$1 $2" in
   "config --json") echo '{}'; exit;;
 esac
 echo "$*|$PULUMI_K8S_UPSERT_EXISTING_OBJECTS" >>calls
+echo "$QUORUM_DATA_CHECKED" >"checked-$1"
 case "$1 $2" in
   "stack init") echo "error: stack 'dev' already exists" >&2; exit 255;;
   "config set") cat >secret;;
   "stack export") n=$(cat exported 2>/dev/null || echo 0); echo $((n + 1)) >exported; cat export-$n;;
-  "preview --json") echo '${JSON.stringify({ steps: options.steps })}';;
   "stack output") echo '{"urls": {"app": "u"}}';;
-  "up --yes") ${options.liveAfterFailure === undefined ? "true" : "touch failed; exit 255"};;
+  "up --yes") ${options.liveAfterFailure === undefined ? "true" : `echo '${JSON.stringify(options.liveAfterFailure)}' >${cluster.directory}/Deployment_apps_web; exit 255`};;
   "stack import") cp "$4" new-state;;
   "import --file") cp "$3" imported; ${options.importFails === true ? "echo 'error: no such provider' >&2; exit 1" : "true"};;
 esac`,
     );
+    const [rejected = "nothing is rejected", rejection = ""] = options.rejects ?? [];
     const kubectl = fakeProgram(
-      "kubectl",
+      "guarded-kubectl",
       `cd ${workspace.stateDir}
-echo "$*" >>kubectl
 ${options.kubeconfigWorks === false ? 'grep -q "^up " calls || { echo "error: You must be logged in to the server (Unauthorized)" >&2; exit 1; }' : ""}
-case "$*" in *" replace "*) cat >replaced; rm failed;; *" events "*) echo '{"items": []}'; exit;; *) input=$(cat);; esac
-if [[ "$input" == *quorum-inventory* && "$input" != *apps* ]]; then echo '${listOf(options.live.filter((one) => one === inventory))}'; exit; fi
-if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else echo '${listOf(options.live)}'; fi`,
+case "$*" in *"-f -"*) input=$(cat);; esac
+if [[ "$*" == *--dry-run* && "$input" == *'${rejected}'* ]]; then echo '${rejection}' >&2; exit 1; fi
+kubectl "$@" <<<"$input"`,
     );
     const lines: string[] = [];
     const pushed: PushedImage[] = [];
@@ -452,7 +460,11 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
       config: {
         project: "quorum",
         stack: "dev",
-        values: { "quorum:context": "kind", "quorum:objects": JSON.stringify(options.objects ?? expected) },
+        values: {
+          "quorum:context": "kind",
+          "quorum:edition": String(options.edition ?? 1),
+          "quorum:objects": JSON.stringify(options.objects ?? expected),
+        },
         secretKeys: [],
       },
       program: join(import.meta.dirname, "../fixtures/generic.ts"),
@@ -474,12 +486,21 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
     };
     const asked: (readonly DataLoss[])[] = [];
     const confirm = (losses: readonly DataLoss[]) => (asked.push(losses), Promise.reject(new Error("no")));
-    const cli = await openPulumi({ ...settings, ...(options.steps !== undefined && { confirm }) });
+    const cli = await openPulumi({ ...settings, ...(options.prompts === true && { confirm }) });
     const read = (name: string) => readFileSync(join(workspace.stateDir, name), "utf8");
-    return { cli, asked, lines, pushed, read, calls: () => read("calls").trim().split("\n"), workspace };
+    return {
+      cli,
+      cluster,
+      writes,
+      asked,
+      lines,
+      pushed,
+      read,
+      calls: () => read("calls").trim().split("\n"),
+      workspace,
+    };
   }
 
-  const listOf = (items: object[]) => JSON.stringify({ kind: "List", items });
   const expected = [
     { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "here", namespace: "apps" } },
     { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "new", namespace: "apps" } },
@@ -506,22 +527,126 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
     expect(statSync(join(workspace.stateDir, "dev.kubeconfig")).mode & 0o777).toBe(0o600);
   });
 
+  const labels = { "quorum.dev/stack": "dev" };
+  const inApps = (kind: string, name: string, more: Record<string, unknown> = {}) =>
+    object(kind, name, {
+      apiVersion: /Set$|^Deployment/.test(kind) ? "apps/v1" : "v1",
+      namespace: "apps",
+      metadata: { labels },
+      ...more,
+    });
+  /** A state that has these objects, as Pulumi wrote them. */
+  const stateWith = (...objects: (KubeObject | readonly [KubeObject, object])[]) => {
+    const resources = objects.map((given) => {
+      const [live, options] = "kind" in given ? [given, {}] : given;
+      const type = `kubernetes:${live.apiVersion}:${live.kind}`;
+      const urn = `urn:pulumi:dev::quorum::${type}::${live.kind.toLowerCase()}-${live.metadata.name}`;
+      return { urn, type, id: `apps/${live.metadata.name}`, inputs: live, outputs: live, ...options };
+    });
+    const { deployment } = JSON.parse(full) as { deployment: { resources: object[] } };
+    return JSON.stringify({ deployment: { resources: [...deployment.resources, ...resources] } });
+  };
+  const claim = (name: string) => inApps("PersistentVolumeClaim", name, { spec: { volumeName: name } });
+  const database = (whenDeleted: string, more: object = {}) =>
+    inApps("StatefulSet", "db", {
+      spec: {
+        replicas: 1,
+        volumeClaimTemplates: [{ metadata: { name: "data" } }],
+        persistentVolumeClaimRetentionPolicy: { whenDeleted },
+        ...more,
+      },
+      status: { replicas: 1, updatedReplicas: 1, readyReplicas: 1, availableReplicas: 1 },
+    });
+  const ups = (calls: () => string[]) => calls().filter((call) => call.startsWith("up "));
+
   test.each([
     ["an earlier", full],
     ["no", JSON.stringify({ deployment: {} })],
   ])("fails after the CLI's success if a workload is not available, with %s state", async (_title, first) => {
-    const worker = object("Deployment", "worker", {
-      apiVersion: "apps/v1",
-      namespace: "apps",
-      metadata: { labels: { "quorum.dev/stack": "dev" } },
-      status: { replicas: 1, updatedReplicas: 1, readyReplicas: 1 },
-    });
-    const { cli } = await openOn({ exports: [first, full], live: [worker] });
+    const worker = inApps("Deployment", "worker", { status: { replicas: 1, updatedReplicas: 1, readyReplicas: 1 } });
+    const { cli } = await openOn({ exports: [first, full], objects: [worker], live: [worker] });
     expect(await failureOf(() => cli.up())).toContain("apps/worker: 0 of 1 replicas available");
   });
 
+  describe("with a changed immutable field", () => {
+    const rejects = [
+      "OrderedReady",
+      'The StatefulSet "db" is invalid: spec.podManagementPolicy: field is immutable',
+    ] as const;
+    const open = (whenDeleted: string, edition: number, change: object = { podManagementPolicy: "OrderedReady" }) => {
+      const state = stateWith(database(whenDeleted));
+      const live = [database(whenDeleted), claim("data-db-0")];
+      return openOn({ exports: [state, state], objects: [database(whenDeleted, change)], live, edition, rejects });
+    };
+
+    test.each([
+      ["if the replacement deletes a claim", "Delete", 3, undefined],
+      ["always in edition 4", "Retain", 4, undefined],
+      ["also if only the provider thinks so", "Delete", 3, { revisionHistoryLimit: 2 }],
+    ])("changes nothing %s", async (_title, ...given) => {
+      const { cli, calls, cluster } = await open(...given);
+      expect(await failureOf(() => cli.up())).toMatch(
+        /StatefulSet apps\/db: spec\.\w+ is immutable; delete it without its claims/,
+      );
+      expect(ups(calls)).toEqual([]);
+      expect(cluster.objects.filter(({ kind }) => kind === "Lease")).toEqual([]);
+    });
+
+    test("warns before edition 4 if no data are lost", async () => {
+      const { cli, calls, lines } = await open("Retain", 3);
+      await cli.up();
+      expect(lines.join("\n")).toContain("warning: Pulumi replaces apps/v1 StatefulSet apps/db");
+      expect(ups(calls)).toHaveLength(1);
+    });
+  });
+
+  test("refuses an object of others, and a stack whose Lease another run holds", async () => {
+    const foreign = await openOn({ exports: [full], live: [object("ConfigMap", "new", { namespace: "apps" })] });
+    expect(await failureOf(() => foreign.cli.up())).toContain("does not belong to the stack");
+    const spec = { holderIdentity: "a restore", renewTime: new Date().toISOString(), leaseDurationSeconds: 3600 };
+    const lease = object("Lease", "quorum-dev", { namespace: "quorum-system", spec });
+    const locked = await openOn({ exports: [full], live: [lease] });
+    expect(await failureOf(() => locked.cli.up())).toContain("is being changed by another run (a restore");
+    expect([...ups(foreign.calls), ...ups(locked.calls)]).toEqual([]);
+  });
+
+  test("detaches the claims of a removed StatefulSet before Pulumi deletes it", async () => {
+    const live = [database("Delete"), claim("data-db-0")];
+    const { cli, lines, writes } = await openOn({ exports: [stateWith(database("Delete")), full], live });
+    await cli.up();
+    expect(writes.join("\n")).toMatch(/patch statefulset db -n apps .*"whenDeleted":"Retain"/);
+    expect(lines.join("\n")).toContain("claim data-db-0 in apps is kept with its data");
+  });
+
+  describe("after changes outside of Pulumi", () => {
+    const file = (name: string, value: string, resourceVersion = "1") =>
+      inApps("ConfigMap", name, { metadata: { labels, resourceVersion }, data: { value } });
+    const job = inApps("Job", "migrate", { apiVersion: "batch/v1" });
+    const state = stateWith(file("deleted", "a"), file("edited", "a"), file("intended", "a"), job);
+    const objects = [file("deleted", "a"), file("edited", "a"), file("intended", "b"), job];
+    const open = () =>
+      openOn({ exports: [state, state], objects, live: [file("edited", "b", "2"), file("intended", "a")] });
+    const namesAfter = (flag: string, call = "") =>
+      [...call.matchAll(new RegExp(`${flag} \\S+::(\\S+)`, "g"))].map(([, name]) => name);
+
+    test("refreshes those objects, but no Job that its TTL has deleted", async () => {
+      const { cli, calls } = await open();
+      await cli.up();
+      const refresh = calls().findIndex((call) => call.startsWith("refresh"));
+      expect(namesAfter("--target", calls()[refresh])).toEqual(["configmap-deleted", "configmap-edited"]);
+      expect(calls()[refresh + 1]).toMatch(/^up --yes --skip-preview --stack/);
+    });
+
+    test("reports them as drift", async () => {
+      const { cli, calls, lines } = await open();
+      expect(await failureOf(() => cli.preview(false, [], true))).toContain("stack dev differs from its cluster");
+      expect(lines.map((line) => /apps\/(\w+)/.exec(line)?.[1])).toEqual(["deleted", "edited"]);
+      expect(namesAfter("--exclude", calls().at(-1))).toEqual(["job-migrate"]);
+    });
+  });
+
   test("changes only what --target selects, by URN", async () => {
-    const { cli, calls } = await openOn({ exports: [full, full], live: [] });
+    const { cli, calls } = await openOn({ exports: [full, full, full], live: [] });
     const given = "urn:pulumi:dev::quorum::a:b:C::**";
     await cli.up([readTarget("ConfigMap/n*"), readTarget(given)]);
     const urn = "urn:pulumi:dev::quorum::kubernetes:v1:ConfigMap::configmap-new";
@@ -531,16 +656,21 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
     expect(await failureOf(() => cli.up([readTarget("ConfigMap/none")]))).toMatch(/the stack has no such object/);
   });
 
-  test("prompts before deleting data, and changes nothing without a yes", async () => {
-    const inputs = { apiVersion: "v1", kind: "PersistentVolumeClaim" };
-    const oldState = { type: "kubernetes:core/v1:PersistentVolumeClaim", id: "apps/old", inputs };
-    const old = object("PersistentVolumeClaim", "old", { namespace: "apps", spec: { volumeName: "v" } });
-    const steps = [{ op: "delete-replaced", oldState }];
-    const { cli, asked, calls } = await openOn({ exports: [full], live: [old], steps });
-    expect(await failureOf(() => cli.up())).toBe("no");
-    expect(asked.map(lossLines)).toEqual([["  v1 PersistentVolumeClaim apps/old: a volume"]]);
-    expect(calls().filter((call) => call.startsWith("up "))).toEqual([]);
-  });
+  test.each(["up", "down"] as const)(
+    "%s prompts before deleting data, and changes nothing without a yes",
+    async (command) => {
+      const live = ["old", "protected", "retained"].map(claim);
+      const state = stateWith(
+        claim("old"),
+        [claim("protected"), { protect: true }],
+        [claim("retained"), { retainOnDelete: true }],
+      );
+      const { cli, asked, calls } = await openOn({ exports: [state], live, prompts: true });
+      expect(await failureOf(() => cli[command]())).toBe("no");
+      expect(asked.map(lossLines)).toEqual([["  v1 PersistentVolumeClaim apps/old: a volume"]]);
+      expect(calls().filter((call) => /^(up|destroy) /.test(call))).toEqual([]);
+    },
+  );
 
   test("adopts a stack from the direct engine only as a whole", async () => {
     const { cli, calls } = await openOn({ exports: [full], live: [inventory, here] });
@@ -573,7 +703,7 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
   });
 
   test("imports the direct engine's objects into an empty state, and then deletes its inventory", async () => {
-    const { cli, calls, read, lines, workspace } = await openOn({
+    const { cli, calls, cluster, read, lines, workspace } = await openOn({
       exports: ["{}", full, full],
       live: [inventory, here],
     });
@@ -592,7 +722,7 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
       // So that the state has no trace of the adoption, which the next preview would show as a change.
       "up --yes --skip-preview --stack dev --non-interactive|",
     ]);
-    expect(read("kubectl")).toMatch(/--kubeconfig .*dev\.kubeconfig .*delete -f -/);
+    expect(cluster.objects).toEqual([here]);
     expect(existsSync(join(workspace.stateDir, "dev.import.json"))).toBe(false);
   });
 
@@ -616,14 +746,13 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
     test("imports only the objects that it left behind", async () => {
       const { cli, calls, read, lines } = await openOn({
         exports: ["{}", full, full],
-        objects: [...expected, kept("left"), kept("taken")],
-        live: [of("dev", "left"), of("other", "taken"), of("dev", "here")],
+        objects: [...expected, kept("left")],
+        live: [of("dev", "left"), of("dev", "here")],
       });
       await cli.up();
       const imported = JSON.parse(read("imported")) as { resources: { logicalName: string }[] };
       expect(imported.resources.map(({ logicalName }) => logicalName)).toEqual(["configmap-left"]);
       expect(lines[0]).toMatch(/1 object of the stack remained in the cluster when it was deleted: importing/);
-      // Objects that someone else created are not adopted.
       expect(calls().find((line) => line.startsWith("up"))).toBe(
         "up --yes --skip-preview --stack dev --non-interactive|",
       );
@@ -652,21 +781,19 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
         metadata: { labels: { "quorum.dev/stack": "dev" }, annotations: { "quorum.dev/rollback": "true" } },
         spec: { replicas: 1, template: { spec: { containers: [{ image }] } } },
         status: { replicas: 1, updatedReplicas: 1, availableReplicas: ready },
-        // The fake returns it for every query, including the one for events.
-        involvedObject: {},
       });
-    const { cli, read, lines } = await openOn({
+    const { cli, cluster, writes, lines } = await openOn({
       exports: [full],
+      objects: [web("i:bad", 0)],
       live: [web("i:good", 1)],
-      liveAfterFailure: [web("i:bad", 0)],
+      liveAfterFailure: web("i:bad", 0),
     });
     await expect(cli.up()).rejects.toThrow(
       /^pulumi up exited with code 255[^]*0 of 1 replicas available[^]*apps\/web was rolled back to its last working revision \(image i:good\)/,
     );
     expect(lines.at(-1)).toMatch(/apps\/web back to its last working revision/);
-    expect(read("kubectl")).toMatch(/replace --validate=ignore --field-manager=pulumi-kubernetes -o json -f -/);
-    const { items } = JSON.parse(read("replaced")) as { items: { spec: object }[] };
-    expect(items.map(({ spec }) => spec)).toEqual([
+    expect(writes.join("\n")).toMatch(/replace --validate=ignore --field-manager=pulumi-kubernetes -o json -f -/);
+    expect(cluster.objects.map(({ spec }) => spec)).toEqual([
       { replicas: 1, template: { spec: { containers: [{ image: "i:good" }] } } },
     ]);
   });
@@ -675,15 +802,21 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
     const ended = JSON.stringify({
       deployment: { ...(JSON.parse(full) as { deployment: object }).deployment, pending_operations: [{}] },
     });
-    const ups = async (kubeconfigWorks: boolean) => {
+    const upsWith = async (kubeconfigWorks: boolean) => {
       const { cli, calls } = await openOn({ exports: [ended, full], live: [], kubeconfigWorks });
       await cli.up();
-      return calls().filter((line) => line.startsWith("up"));
+      return ups(calls);
     };
     const plain = "up --yes --skip-preview --stack dev --non-interactive|";
     const refreshing = "up --yes --skip-preview --refresh --stack dev --non-interactive|";
-    expect(await ups(true)).toEqual([refreshing]);
-    expect(await ups(false)).toEqual([plain, refreshing]);
+    expect(await upsWith(true)).toEqual([refreshing]);
+    expect(await upsWith(false)).toEqual([plain, refreshing]);
+  });
+
+  test("leaves the checks of a cluster that cannot be read yet to the program", async () => {
+    const { cli, read } = await openOn({ exports: [full, full], live: [], kubeconfigWorks: false });
+    await cli.up();
+    expect(read("checked-up")).toBe("policy\n");
   });
 
   test("invalidates control-plane steps, so that the next up runs them", async () => {
@@ -739,10 +872,10 @@ if [ -e failed ]; then echo '${listOf(options.liveAfterFailure ?? [])}'; else ec
   });
 
   test("down keeps protected resources; preview can print JSON", async () => {
-    const { cli, calls } = await openOn({ exports: [], live: [] });
+    const { cli, calls } = await openOn({ exports: [full, full], live: [] });
     await cli.preview(true);
     await cli.down();
-    expect(calls().slice(2)).toEqual([
+    expect(calls().filter((call) => !/^(stack|config) /.test(call))).toEqual([
       "preview --json --stack dev --non-interactive|",
       "destroy --yes --skip-preview --exclude-protected --stack dev --non-interactive|",
     ]);
