@@ -28,10 +28,10 @@ export async function history(argv: string[]): Promise<number> {
     const rows = releases.map((release) => ({ ...release, config: undefined, changes: changesOf(release, releases) }));
     printLine(JSON.stringify({ stack, releases: rows }, null, 2));
   } else if (latest === undefined)
-    printLine(`stack ${stack} has no release yet; each npx quorum up that changes it records one`);
+    printLine(`stack ${stack} has no release yet; each deployment that changes it records one`);
   else printLine(historyTable(releases, Date.now()));
   if (unrecorded.length > 0)
-    run.log(`warning: the running image of ${list(unrecorded)} is in no release, as after dev or a plain pulumi up`);
+    run.log(`warning: the running image of ${list(unrecorded)} is in no release, as after dev`);
   return 0;
 }
 
