@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { stackLabel } from "../../../components/platform/stack-labels.ts";
 import { offline } from "../../config/offline.ts";
+import { recordOf } from "../../config/record-file.ts";
 import { defaultsOf } from "../../config/schema/editions.ts";
 import { kubeconfigStep } from "../../plan/control-plane/steps/index.ts";
 import { reappliedAnnotation } from "../../program/supervisor.ts";
@@ -105,7 +106,9 @@ async function evaluateObjects(
   session: Session,
   access: KubectlTarget | undefined,
 ): Promise<Pick<Evaluation, "resources" | "objects">> {
-  const config = access === undefined ? offline(session.config) : session.config;
+  // With a record, the objects of an existing cluster depend on nothing else in it.
+  const isRecorded = access?.context !== undefined && recordOf(session.config.values) !== undefined;
+  const config = access === undefined || isRecorded ? offline(session.config) : session.config;
   // Pulumi shows the program's messages, and creates the resources that are skipped.
   const silent = { ...session, config, log: () => undefined, skip: () => undefined };
   const images = imageProvider(session, true);
