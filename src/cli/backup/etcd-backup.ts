@@ -19,9 +19,6 @@ import { printJson, printLine } from "../output.ts";
 import { jobFromCronJob } from "../jobs/job-runs.ts";
 import { uniqueName } from "./volume-jobs.ts";
 
-export const etcdUsage =
-  "backup list|run|drill etcd, fetch etcd [ARCHIVE] --to DIR, drill etcd --from ARCHIVE --key FILE, open ARCHIVE --key FILE --to DIR, keygen FILE";
-
 /** Context of the etcd backup commands. */
 export interface EtcdBackupRun {
   readonly config: Config;
@@ -44,7 +41,7 @@ export function keygen(file: string): number {
 
 /** Opens an archive on this machine. */
 export async function open(archive: string, key: string | undefined, to: string | undefined): Promise<number> {
-  if (to === undefined) throw new Error(`backup open needs --to DIR; ${etcdUsage}`);
+  if (to === undefined) throw new Error("backup open needs --to DIR, a directory for the archive's files");
   const { cluster, time, snapshot } = await openArchive(archive, key, to);
   printLine(
     `${to} has snapshot.db and kubernetes/ of ${cluster}, of ${time}: revision ${snapshot.revision}, ${snapshot.keys} keys`,
@@ -110,7 +107,7 @@ export async function fetchArchive(
   name: string | undefined,
   to: string | undefined,
 ): Promise<number> {
-  if (to === undefined) throw new Error(`backup fetch needs --to DIR; ${etcdUsage}`);
+  if (to === undefined) throw new Error("backup fetch needs --to DIR, a directory for the archive");
   const { kubectl, options } = run;
   const archive = name ?? (await newest(run));
   const job = await startJob(run, "backup", ["hold"]);

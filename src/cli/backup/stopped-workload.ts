@@ -79,11 +79,6 @@ export async function findWorkload(
   return { kind, name, object, replicas: before, unfinished, byFlux: entryOf(object)?.tool === "flux" };
 }
 
-/** Whether an earlier run may have left a claim incomplete. Earlier releases did not record which claim they restored. */
-export function wasInterrupted({ unfinished }: StoppedWorkload, claim: string): boolean {
-  return unfinished !== undefined && (Object.hasOwn(unfinished, claim) || Object.keys(unfinished).length === 0);
-}
-
 /** Stops the pods, and records the operation on the workload, so that every command knows of it until it has finished. */
 export async function stopWorkload(
   run: WorkloadRun,

@@ -3,7 +3,7 @@ import { refuseUnfinishedRestores } from "../../engine/inventory/data-guards.ts"
 import { isOurs, plainHome } from "../../engine/inventory/stack-home.ts";
 import { getMany, type KubectlCaller } from "../../engine/kubernetes/read-objects.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
-import { unfinishedClaims } from "../../plan/workloads/index.ts";
+import { mayBeIncomplete, unfinishedClaims } from "../../plan/workloads/index.ts";
 import { membersOf } from "../app/live-app.ts";
 
 /** The stack's workloads that an unfinished restore keeps stopped. */
@@ -26,9 +26,10 @@ export async function refuseUnfinishedClaims(
   claims: readonly string[],
 ): Promise<void> {
   if (claims.length === 0) return;
-  const isAffected = (workload: KubeObject) => {
-    const names = Object.keys(unfinishedClaims(workload) ?? {});
-    return names.length === 0 || names.some((name) => claims.includes(`${workload.metadata.namespace ?? ""}/${name}`));
-  };
+  const isAffected = (workload: KubeObject) =>
+    claims.some((claim) => {
+      const [namespace, name = ""] = claim.split("/");
+      return namespace === workload.metadata.namespace && mayBeIncomplete(unfinishedClaims(workload), name);
+    });
   refuseUnfinishedRestores((await readStoppedWorkloads(kubectl, config, stack)).filter(isAffected));
 }

@@ -13,6 +13,7 @@ import {
 } from "../../plan/platform/index.ts";
 import { sharedClaimOf } from "../../plan/services/index.ts";
 import { count } from "../../plan/util/index.ts";
+import { mayBeIncomplete } from "../../plan/workloads/index.ts";
 import { pause, refuseIfInterrupted } from "../../system/process.ts";
 import { refuseUnfinishedRestores } from "../../engine/inventory/data-guards.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
@@ -33,7 +34,6 @@ import {
   type StoppedWorkload,
   stopWorkload,
   waitUntilUnused,
-  wasInterrupted,
   type WorkloadRun,
 } from "./stopped-workload.ts";
 
@@ -105,7 +105,7 @@ export async function fillVolume(target: FillTarget, source: string, options: Op
     const tools = imageReference(config.images.catalog, "node", config.images.mirror);
     await copyFiles(run, { claim, template, environment, images: [template.image, tools] }, files);
   } catch (error) {
-    const incomplete = workloads.some((workload) => wasInterrupted(workload, claim)) ? [claim] : [];
+    const incomplete = workloads.some(({ unfinished }) => mayBeIncomplete(unfinished, claim)) ? [claim] : [];
     for (const workload of await endOperation(run, workloads, operation, incomplete)) {
       await scaleBack(run, workload);
       printLine(`scaled ${workload.kind} ${workload.name} back to ${count(workload.replicas, "pod")}`);

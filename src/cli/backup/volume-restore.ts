@@ -1,4 +1,5 @@
 import { boundedName, drillOf, untouchedExitCode, type VolumeBackupPlan } from "../../plan/platform/index.ts";
+import { mayBeIncomplete } from "../../plan/workloads/index.ts";
 import { managedLabels } from "../../../components/platform/managed-labels.ts";
 import { specOf } from "../../engine/kubernetes/live-fields.ts";
 import { type BackupRun, cronJobOf, nameOf, sourcesOf, volumeOf } from "./volume-backups.ts";
@@ -19,7 +20,6 @@ import {
   type StoppedWorkload,
   stopWorkload,
   waitUntilUnused,
-  wasInterrupted,
   type WorkloadRun,
 } from "./stopped-workload.ts";
 import { requestOf, requestText, type RestoreReport, volumeJob, waitForVolumeJob } from "./volume-jobs.ts";
@@ -133,7 +133,7 @@ async function describe(
     lines.push(
       present === undefined
         ? `  create the missing claim ${claim} and restore the data`
-        : request.overwrite || workloads.some((workload) => wasInterrupted(workload, claim))
+        : request.overwrite || workloads.some(({ unfinished }) => mayBeIncomplete(unfinished, claim))
           ? `  back up the data of claim ${claim} as before-restore, then REPLACE all of it`
           : `  restore the data of claim ${claim}, only if it is empty (--overwrite replaces existing data)`,
     );
@@ -190,7 +190,7 @@ async function restoreOne(
     throw new Error(
       `another restore of ${nameOf(each)} is running (Job ${namespace}/${request.name}); wait until it ends`,
     );
-  const isResumed = workloads.some((workload) => wasInterrupted(workload, claim));
+  const isResumed = workloads.some(({ unfinished }) => mayBeIncomplete(unfinished, claim));
   const done = isSame && isResumed && conditionsOf(earlier).includes("Complete");
   if (!running && !done) {
     if (earlier !== undefined) await removeJob(run, each);

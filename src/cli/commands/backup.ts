@@ -7,7 +7,7 @@ import { restoreVolumes } from "../backup/volume-restore.ts";
 import { refuseUnfinishedClaims } from "../backup/unfinished-restore.ts";
 import { resolveUserPath } from "../options/user-path.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";
-import { drillLocally, etcdUsage, fetchArchive, keygen, listArchives, open, runTask } from "../backup/etcd-backup.ts";
+import { drillLocally, fetchArchive, keygen, listArchives, open, runTask } from "../backup/etcd-backup.ts";
 import {
   type BackupRun,
   listBackups,
@@ -26,7 +26,10 @@ export async function backup(argv: string[]): Promise<number> {
   if (verb === "keygen") return keygen(resolveUserPath(target));
   if (verb === "open") return open(resolveUserPath(target), key, to);
   if (target === "etcd") {
-    if (verb === "check" || verb === "restore") throw new Error(`backup ${verb} does not support etcd; ${etcdUsage}`);
+    if (verb === "check" || verb === "restore")
+      throw new Error(
+        `backup ${verb} does not support etcd; use ${verb === "check" ? "backup drill etcd" : "control-plane recover"}`,
+      );
     if (from !== undefined) return drillLocally(resolveUserPath(from), key);
     if (key !== undefined) throw new Error("--key needs --from ARCHIVE, as only a drill on this machine uses your key");
     const run = { ...(await openOwnStack(createRun(options).stack)), options };

@@ -17,6 +17,7 @@ export {
   replicasAnnotation,
   unfinishedAnnotation,
   type UnfinishedClaims,
+  mayBeIncomplete,
   unfinishedClaims,
   unfinishedRestoreLines,
 } from "./unfinished-restores.ts";

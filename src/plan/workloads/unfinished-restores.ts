@@ -22,6 +22,10 @@ export function unfinishedClaims(workload: ChartObject): UnfinishedClaims | unde
   return mapValues(mapOf(claims), (args) => listOf(args).map(String));
 }
 
+/** Whether a claim may be incomplete. Earlier releases did not record which claim they restored. */
+export const mayBeIncomplete = (claims: UnfinishedClaims | undefined, claim: string): boolean =>
+  claims !== undefined && (Object.hasOwn(claims, claim) || Object.keys(claims).length === 0);
+
 /** Says why a workload is stopped, and how to continue; empty if no restore keeps it stopped. */
 export function unfinishedRestoreLines(workload: ChartObject): string[] {
   const claims = unfinishedClaims(workload);
