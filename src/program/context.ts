@@ -1,10 +1,10 @@
 import { resolve } from "node:path";
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import {
-  type ClusterAccess,
-  type ControlPlane,
-  type ControlPlaneSummary,
+import type {
+  ClusterAccess,
+  ControlPlane,
+  ControlPlaneSummary,
 } from "../../components/control-plane/control-plane.ts";
 import type { LocalNodes } from "../../components/image/app-image.ts";
 import { AppImages } from "../../components/image/app-images.ts";
