@@ -175,7 +175,9 @@ export class Supervisor {
     const isRunning = this.#reapplied !== undefined && this.#child.exitCode === null;
     this.#keepAlive(true);
     this.#child.stdin.end();
-    await this.#ended.catch((error: unknown) => isRunning && pulumi.log.warn((error as Error).message));
+    await this.#ended.catch(async (error: unknown) => {
+      if (isRunning) await pulumi.log.warn((error as Error).message);
+    });
   }
 
   #send(message: SupervisorRequest | ProgramMessage): void {

@@ -34,7 +34,7 @@ test("records releases without their secrets, and refuses a lost volume before a
   const { cluster, writes } = await fakeKubectl();
   const version = (V: string) => ({ web: { ...web, volumes: { data }, env: { V, NOTE: { secure: "between us" } } } });
   expect(await pulumi("up staging", version("good"))).toMatchObject(succeeds("release 1 is deployed"));
-  const { binaryData } = find(cluster, "ConfigMap", "quorum-release-staging--shop-1.1") ?? {};
+  const binaryData = find(cluster, "ConfigMap", "quorum-release-staging--shop-1.1")?.["binaryData"];
   const recorded = gunzipSync(Buffer.from(Object.values(binaryData as object).join(), "base64")).toString();
   expect(recorded).toContain('"env":{"V":"good","NOTE":{"secure":"unset"}}');
 

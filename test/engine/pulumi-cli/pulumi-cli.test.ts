@@ -583,8 +583,8 @@ kubectl "$@" <<<"$input"`,
       ["if the replacement deletes a claim", "Delete", 3, undefined],
       ["always in edition 4", "Retain", 4, undefined],
       ["also if only the provider thinks so", "Delete", 3, { revisionHistoryLimit: 2 }],
-    ])("changes nothing %s", async (_title, ...given) => {
-      const { cli, calls, cluster } = await open(...given);
+    ])("changes nothing %s", async (_title, whenDeleted, edition, change) => {
+      const { cli, calls, cluster } = await open(whenDeleted, edition, change);
       expect(await failureOf(() => cli.up())).toMatch(
         /StatefulSet apps\/db: spec\.\w+ is immutable; delete it without its claims/,
       );
