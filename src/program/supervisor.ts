@@ -109,7 +109,10 @@ export class Supervisor {
       if (passed !== undefined) this.#onPassed(passed);
       failure = error;
     }
-    if ((await closed) !== 0) throw new pulumi.RunError(failure || `quorum supervise failed: ${stderr.trim()}`);
+    if ((await closed) === 0) return;
+    const message = failure || `quorum supervise failed: ${stderr.trim()}`;
+    // Once the program has returned, Pulumi prints an error's stack trace in place of its message.
+    throw Object.assign(new pulumi.RunError(message), { stack: message });
   }
 
   /** @throws RunError with what `npx quorum up` would refuse */

@@ -3,7 +3,7 @@ import { gunzipSync } from "node:zlib";
 import { expect, test, vi } from "vitest";
 import { installedCopy } from "../support/installed-copy.ts";
 import { fakeKubectl } from "../support/served-programs.ts";
-import type { StoredCluster } from "../support/stored-cluster.ts";
+import { broken, type StoredCluster } from "../support/stored-cluster.ts";
 
 vi.setConfig({ testTimeout: 120_000 });
 
@@ -85,6 +85,19 @@ test("applies again what the direct engine has changed, and ends its inventory",
   expect(first).toHaveProperty(["quorum.dev/reapplied"]);
   expect(find(cluster, "ConfigMap", "quorum-inventory-staging")).toBeUndefined();
   expect(await annotationsAfterUp()).toEqual(first);
+});
+
+test("fails with a plain message if a first backup does", async () => {
+  await fakeKubectl();
+  const backup = { repository: "rest:https://backups.example.com/shop", password: { secure: "a long password" } };
+  const jobTemplate = { spec: { template: { metadata: { annotations: { outcome: broken } } } } };
+  const result = await pulumi(
+    "up staging",
+    { web: { ...web, volumes: { data: { ...data, backup: true } } } },
+    { backup, patches: { "CronJob apps/*": { spec: { jobTemplate } } } },
+  );
+  expect(result).toMatchObject(fails("the stack is deployed, but its backups do not work"));
+  expect(result.text).not.toMatch(/^\s+at /m);
 });
 
 test("a mistake in the stack file is a plain message with its line", async () => {
