@@ -1,12 +1,13 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { imageCatalog } from "../../src/config/parse.ts";
 import { imageReference } from "../../src/plan/images/index.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { type CommandResult, succeed } from "../e2e/support/quorum.ts";
 import { breakLog } from "./support/broken-etcd.ts";
+import { RealCli } from "./support/real-engine/real-cli.ts";
 
 /** The operations on hosts after a rollback, from a checkout that was edited since. Each test starts where the previous one has ended. */
 const context = mkdtempSync(join(tmpdir(), "quorum-keep-app-"));
@@ -58,60 +59,76 @@ async function expectKept({ stdout, stderr }: CommandResult): Promise<void> {
   expect(await app()).toEqual(before);
 }
 
-beforeAll(async () => {
-  process.env["QUORUM_SECRET_SERVICES_WEB_SECRETS_ENV_KEY"] = "correct-horse-battery";
-  const hosts = { [first]: "10.210.0.85", [worker]: "10.210.0.86" };
-  const each = { [first]: { schedulable: true }, [worker]: { role: "worker" } };
-  own = await OwnHosts.make({ name: "keep-app", hosts, each, images: ["busybox"] }, console.log);
-  editCheckout("good");
-  await own.up();
-});
+afterAll(() => rmSync(context, { recursive: true, force: true }));
 
-afterAll(async () => {
-  await own.remove();
-  rmSync(context, { recursive: true, force: true });
-});
+describe.each(["direct", "cli"] as const)("with the engine %s", (engine) => {
+  const cli = engine === "cli" ? new RealCli() : undefined;
+  // A pinned image needs no resource that builds it, so Pulumi removes that from its state.
+  const noChange =
+    cli === undefined
+      ? /^nothing to change: \d+ objects, \d+ host steps$/m
+      : /^Resources:\n( +- 1 deleted\n)? +\d+ unchanged$/m;
 
-test("after an up, a deployment of the hosts changes no object, not even a finished Job", async () => {
-  before = await app();
-  editCheckout("bad");
-  const result = await own.operate("resize");
-  await expectKept(result);
-  expect(result.stdout).toMatch(/^nothing to change/m);
-});
-
-test("roll back, edit the checkout, replace a host: the pod template is unchanged, and nothing is built", async () => {
-  await own.up();
-  await succeed(["rollback", ...own.flags()]);
-  before = await app();
-  expect(before).toMatchObject({
-    template: expect.stringContaining('"value":"good"') as string,
-    lastBuild: expect.stringMatching(/^sha256:/) as string,
+  beforeAll(async () => {
+    await cli?.start();
+    const env = { ...cli?.env, QUORUM_SECRET_SERVICES_WEB_SECRETS_ENV_KEY: "correct-horse-battery" };
+    for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
+    const hosts = { [first]: "10.210.0.85", [worker]: "10.210.0.86" };
+    const each = { [first]: { schedulable: true }, [worker]: { role: "worker" } };
+    own = await OwnHosts.make({ name: "keep-app", hosts, each, images: ["busybox"] }, console.log);
+    own.engine = engine;
+    editCheckout("good");
+    await own.up();
   });
-  editCheckout("edited");
-  await own.kill(worker);
-  await own.remake(worker);
-  // As in a new clone.
-  rmSync(own.kubeconfig);
-  expect((await own.operate("replace", worker, "--show")).stdout).toMatch(/^the app stays at release 3\b/m);
-  await expectKept(await own.operate("replace", worker));
-  await own.kubectl(["wait", `node/${worker}`, "--for", "condition=Ready", "--timeout", "120s"]);
-});
 
-test("renew finishes by itself, so that a preview has no host step left", async () => {
-  await expectKept(await own.operate("renew"));
-  expect((await own.operate("resize")).stdout).toMatch(/^nothing to change: \d+ objects, \d+ host steps$/m);
-});
+  afterAll(async () => {
+    await cli?.run(own.name, "stack", "rm", "--yes", "--force");
+    cli?.stop();
+    vi.unstubAllEnvs();
+    await own.remove();
+  });
 
-test("recover keeps the app of the restored data", async () => {
-  await own.ssh(first, breakLog);
-  await expectKept(await own.operate("recover"));
-});
+  test("after an up, a deployment of the hosts changes no object, not even a finished Job", async () => {
+    before = await app();
+    editCheckout("bad");
+    const result = await own.operate("resize");
+    await expectKept(result);
+    expect(result.stdout).toMatch(noChange);
+  });
 
-test("resize keeps the app, and a second rollback still counts from the restored release", async () => {
-  own.change({ hosts: { [first]: "10.210.0.85" } });
-  await expectKept(await own.operate("resize"));
-  expect(await own.kubectl(["get", "nodes", "--output", "name"])).toBe(`node/${first}\n`);
-  const { stdout } = await succeed(["history", "--json", ...own.flags().slice(0, 4)]);
-  expect((JSON.parse(stdout) as { releases: object[] }).releases[0]).toMatchObject({ number: 4, rollbackTo: 1 });
+  test("roll back, edit the checkout, replace a host: the pod template is unchanged, and nothing is built", async () => {
+    await own.up();
+    await succeed(["rollback", ...own.flags()]);
+    before = await app();
+    expect(before).toMatchObject({
+      template: expect.stringContaining('"value":"good"') as string,
+      lastBuild: expect.stringMatching(/^sha256:/) as string,
+    });
+    editCheckout("edited");
+    await own.kill(worker);
+    await own.remake(worker);
+    // As in a new clone.
+    rmSync(own.kubeconfig);
+    expect((await own.operate("replace", worker, "--show")).stdout).toMatch(/^the app stays at release 3\b/m);
+    await expectKept(await own.operate("replace", worker));
+    await own.kubectl(["wait", `node/${worker}`, "--for", "condition=Ready", "--timeout", "120s"]);
+  });
+
+  test("renew finishes by itself, so that the next deployment has no host step left", async () => {
+    await expectKept(await own.operate("renew"));
+    expect((await own.operate("resize")).stdout).toMatch(noChange);
+  });
+
+  test("recover keeps the app of the restored data", async () => {
+    await own.ssh(first, breakLog);
+    await expectKept(await own.operate("recover"));
+  });
+
+  test("resize keeps the app, and a second rollback still counts from the restored release", async () => {
+    own.change({ hosts: { [first]: "10.210.0.85" } });
+    await expectKept(await own.operate("resize"));
+    expect(await own.kubectl(["get", "nodes", "--output", "name"])).toBe(`node/${first}\n`);
+    const { stdout } = await succeed(["history", "--json", ...own.flags().slice(0, 4)]);
+    expect((JSON.parse(stdout) as { releases: object[] }).releases[0]).toMatchObject({ number: 4, rollbackTo: 1 });
+  });
 });

@@ -1,7 +1,8 @@
 import { Ssh, HostUnreachable } from "../../engine/hosts/ssh.ts";
 import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
 import { KubectlError, NoResponseError } from "../../engine/kubernetes/kubectl.ts";
-import { adminKubeconfig } from "../../plan/control-plane/layout/index.ts";
+import { adminKubeconfig, hostDirectory } from "../../plan/control-plane/layout/index.ts";
+import { lines, shellQuote } from "../../plan/util/index.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { writePrivate } from "../../system/files.ts";
 import { pause } from "../../system/process.ts";
@@ -75,9 +76,14 @@ async function fetchKubeconfig({
   settings: { workspace, controlPlane },
   stack,
 }: OperationContext): Promise<void> {
+  // With a wrong address, that of another cluster must not replace the stack's.
+  const script = lines(
+    `[ "$(cat ${hostDirectory}/cluster)" = ${shellQuote(plan.clusterName)} ] || exit 1`,
+    `cat ${adminKubeconfig}`,
+  );
   using ssh = new Ssh(workspace);
   try {
-    const { code, stdout } = await runOn(ssh, addressOf(controlPlane, plan.first.name), `cat ${adminKubeconfig}\n`);
+    const { code, stdout } = await runOn(ssh, addressOf(controlPlane, plan.first.name), script);
     if (code === 0 && stdout.includes("clusters")) writePrivate(kubeconfigFile(workspace, stack.name), stdout);
   } catch (error) {
     // The operation reports it.
