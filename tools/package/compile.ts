@@ -29,7 +29,8 @@ export function compile(root: string, out: string): void {
       moduleResolution: ts.ModuleResolutionKind.Bundler,
     };
     const { outputText } = ts.transpileModule(ts.sys.readFile(join(root, file)) ?? "", { compilerOptions });
-    write(join(out, file.replace(/\.ts$/, ".js")), outputText);
+    // The compiler misses the dynamic imports of a declaration that follows `using`.
+    write(join(out, file.replace(/\.ts$/, ".js")), outputText.replaceAll(/(import\("\.[^"]*)\.ts"/g, '$1.js"'));
   }
 
   const files = new Set(declared.map((file) => join(root, file)));

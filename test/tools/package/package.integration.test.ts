@@ -47,6 +47,14 @@ it("has compiled modules and their data, in an archive of at most 8 MB", async (
   expect(statSync(await packageArchive()).size).toBeLessThan(8e6);
 });
 
+it("imports no source file that it has only as a compiled one", () => {
+  const files = globSync("{components,policy,src}/**/*.js", { cwd: installed.library });
+  expect(files.length).toBeGreaterThan(100);
+  expect(
+    files.filter((file) => /import\("\.[^"]*\.ts"/.test(readFileSync(join(installed.library, file), "utf8"))),
+  ).toEqual([]);
+});
+
 it("accepts the peer and example versions that are tested here", () => {
   const { peerDependencies, devDependencies } = readJson<Manifest>(root, "package.json");
   for (const [name, range] of Object.entries(peerDependencies)) expect(range).toBe(`^${devDependencies[name] ?? ""}`);
