@@ -56,7 +56,6 @@ async function expectRenewalAfterExpiry(own: OwnHosts): Promise<void> {
   await own.operate("renew");
   for (const name of names) expect(await shownDays(own, name)).toBeGreaterThan(300);
 
-  await own.up();
   expect(await missingObjects(own, "keep", objects)).toEqual([]);
   const ready = ["wait", "nodes", "--all", "--for=condition=Ready", "--timeout=120s"];
   expect((await own.kubectl(ready)).trim().split("\n")).toHaveLength(names.length);
@@ -74,7 +73,7 @@ describe("one host", () => {
   });
   afterAll(async () => own.remove());
 
-  test("with expired certificates: renew replaces all without an API server, also if run twice; up does the rest", async () => {
+  test("with expired certificates: renew replaces all without an API server, also if run twice, and leaves nothing for up", async () => {
     await expectRenewalAfterExpiry(own);
   });
 
@@ -100,7 +99,6 @@ rm ~/request ~/names ~/serial`,
     const refused = async () => (await own.tryKubectl(["get", "--raw", "/readyz", "--request-timeout=5s"])).stderr;
     await expect.poll(refused, { timeout: 120_000, interval: 2000 }).toMatch(/x509: .*(valid for elsewhere|IP SANs)/);
     await own.operate("renew");
-    await own.up();
     expect(await names()).toContain("api.example.org");
     expect(await own.kubectl(["get", "--raw", "/readyz"])).toBe("ok");
   });
@@ -114,7 +112,7 @@ describe("three hosts", () => {
   });
   afterAll(async () => own.remove());
 
-  test("with expired certificates: renew replaces all without an API server, also if run twice; up does the rest", async () => {
+  test("with expired certificates: renew replaces all without an API server, also if run twice, and leaves nothing for up", async () => {
     await expectRenewalAfterExpiry(own);
   });
 });
