@@ -11,6 +11,8 @@ import { freePort } from "../../support/free-port.ts";
 export interface LoneApiServer {
   /** @throws with its output if it fails */
   kubectl(args: readonly string[], input?: string): Promise<string>;
+  /** The content of a kubeconfig with one context of this name. */
+  kubeconfig(context: string): string;
   stop(): Promise<void>;
 }
 
@@ -54,6 +56,16 @@ export async function startApiServer(directory: string): Promise<LoneApiServer> 
     if (code !== 0) throw new Error(`kubectl ${args.join(" ")} ended with ${code}\n${stderr}`);
     return stdout;
   };
+  const kubeconfig = (name: string) => {
+    const cluster = { server: `https://127.0.0.1:${port}`, "certificate-authority": join(directory, "apiserver.crt") };
+    return JSON.stringify({
+      apiVersion: "v1",
+      kind: "Config",
+      clusters: [{ name, cluster }],
+      users: [{ name, user: { token } }],
+      contexts: [{ name, context: { cluster: name, user: name } }],
+    });
+  };
   const stop = async () => {
     for (const child of children) child.kill("SIGKILL");
     await Promise.all(ended);
@@ -64,5 +76,5 @@ export async function startApiServer(directory: string): Promise<LoneApiServer> 
     await stop();
     throw error;
   }
-  return { kubectl, stop };
+  return { kubectl, kubeconfig, stop };
 }
