@@ -1,5 +1,6 @@
 import { isPulumiManaged, withoutPulumiFields } from "../inventory/adopt.ts";
 import { type Kubectl, KubectlError, LiveObjects } from "../kubernetes/kubectl.ts";
+import { annotationsOf } from "../kubernetes/live-fields.ts";
 import { readRefusals, type Refusal } from "../kubernetes/rejections.ts";
 import { diffObjects } from "../runtime/object-diff.ts";
 import { identityOf, isClusterScoped, keyOf, type KubeObject } from "../runtime/objects.ts";
@@ -42,6 +43,42 @@ export async function tryChanges(
         ? existing
         : objects.filter(({ dryRun }) => !refusals.some(({ object }) => object === dryRun));
     const rest = await tryChanges(kubectl, others, namespaces);
+    const doubtful = objects.filter(
+      ({ live, dryRun }) =>
+        live !== undefined &&
+        isPulumiManaged(live) &&
+        refusals.some(({ object, isImmutable }) => object === dryRun && !isImmutable),
+    );
+    const whole = await tryWhole(kubectl, doubtful);
+    const certain = refusals.filter(({ object }) => !doubtful.some(({ dryRun }) => dryRun === object));
+    return {
+      outcomes: rest.outcomes.overlaidBy(whole.outcomes),
+      refusals: [...certain, ...whole.refusals, ...rest.refusals],
+    };
+  }
+}
+
+/**
+ * Tries objects in place of the live ones. An apply keeps the fields that Pulumi's provider owns, and those may contradict the new ones, as
+ * a variable's `value` does its `valueFrom`. The real change removes them.
+ */
+async function tryWhole(
+  kubectl: Kubectl,
+  objects: readonly DryRunObject[],
+): Promise<{ outcomes: KubeObject[]; refusals: Refusal[] }> {
+  const whole = objects.map(({ live, dryRun }) => {
+    const annotations = { ...(live && annotationsOf(live)), ...annotationsOf(dryRun) };
+    return { ...dryRun, metadata: { ...dryRun.metadata, annotations } };
+  });
+  try {
+    return { outcomes: whole.length === 0 ? [] : await kubectl.replace(whole, { dryRun: true }), refusals: [] };
+  } catch (error) {
+    const refusals = error instanceof KubectlError ? readRefusals(error, whole) : [];
+    if (refusals.length === 0) throw error;
+    const rest = await tryWhole(
+      kubectl,
+      objects.filter(({ dryRun }) => !refusals.some(({ object }) => isSameObject(object, dryRun))),
+    );
     return { ...rest, refusals: [...refusals, ...rest.refusals] };
   }
 }
