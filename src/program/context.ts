@@ -1,11 +1,7 @@
 import { resolve } from "node:path";
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type {
-  ClusterAccess,
-  ControlPlane,
-  ControlPlaneSummary,
-} from "../../components/control-plane/control-plane.ts";
+import type { ClusterAccess, ControlPlane, ControlPlaneSummary } from "../../components/control-plane/control-plane.ts";
 import type { LocalNodes } from "../../components/image/app-image.ts";
 import { AppImages } from "../../components/image/app-images.ts";
 import { type ConnectionPlan, planConnections } from "../plan/connections/index.ts";

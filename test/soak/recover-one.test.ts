@@ -40,7 +40,9 @@ describe("a single host", () => {
   test("that is healthy is not recovered, and the alternatives are listed", async () => {
     const { code, stderr } = await own.tryOperate("recover");
     expect(code).not.toBe(0);
-    expect(stderr).toMatch(/has a quorum: etcd of f-64 is healthy.*replace HOST.*recover --member HOST.*control-plane resize/);
+    expect(stderr).toMatch(
+      /has a quorum: etcd of f-64 is healthy.*replace HOST.*recover --member HOST.*control-plane resize/,
+    );
   });
 
   test("with a corrupt log is restored from its own data, with revisions far beyond the old ones", async () => {

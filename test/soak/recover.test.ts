@@ -99,7 +99,10 @@ describe.each([
     expect(await missingObjects(own, namespace, count)).toEqual([]);
     if (from === "survivor") expect(await writer.lost()).toEqual([]);
     const again = await own.tryOperate("recover");
-    expect([again.code, again.stdout + again.stderr]).toEqual([0, expect.stringContaining("control-plane recover --stack")]);
+    expect([again.code, again.stdout + again.stderr]).toEqual([
+      0,
+      expect.stringContaining("control-plane recover --stack"),
+    ]);
 
     await own.remake(b);
     await own.remake(c);
