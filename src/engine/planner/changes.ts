@@ -136,7 +136,11 @@ export async function planChanges(
   );
   const namespaces = namespacesAmong(inProgram.filter(exists));
   const requested = candidates.filter(({ live, dryRun }) => live === undefined || same?.has({ live, dryRun }) !== true);
-  const { outcomes, refusals } = await tryChanges(kubectl, requested, namespaces);
+  const { outcomes, ...tried } = await tryChanges(kubectl, requested, namespaces);
+  // A dummy may have the wrong type or form, which says nothing about the real value.
+  const refusals = tried.refusals.filter(
+    ({ object, isImmutable }) => isImmutable || !JSON.stringify(object).includes(dummy),
+  );
   if (pulumi === undefined ? refusals.length > 0 : refusals.some(({ isImmutable }) => !isImmutable))
     throw refusalError(refusals);
   await pulumi?.allowReplacements(refusals);
@@ -190,8 +194,11 @@ function candidateOf(desired: DesiredObject, live: KubeObject | undefined): Cand
   return { desired, live, object, dryRun: fillUnknowns(handedOver, live) as KubeObject };
 }
 
+/** Stands for an unknown value that the live object lacks too. It is valid Base64, as the data of a Secret must be. */
+const dummy = "unknown0";
+
 function fillUnknowns(value: unknown, live: unknown): unknown {
-  if (value === unknown) return live ?? "unknown";
+  if (value === unknown) return live ?? dummy;
   if (Array.isArray(value))
     return value.map((item: unknown, index) =>
       fillUnknowns(item, Array.isArray(live) ? (live as unknown[])[index] : undefined),

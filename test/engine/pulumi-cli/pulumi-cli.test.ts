@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { runtime } from "@pulumi/pulumi";
 import { describe, expect, test } from "vitest";
 import { withRecord } from "../../../src/config/record-file.ts";
 import { withRunner } from "../../../src/config/runner.ts";
@@ -598,6 +599,18 @@ kubectl "$@" <<<"$input"`,
       expect(lines.join("\n")).toContain("warning: Pulumi replaces apps/v1 StatefulSet apps/db");
       expect(ups(calls)).toHaveLength(1);
     });
+  });
+
+  test("does not refuse an object for a value that only Pulumi's run will know", async () => {
+    const live = inApps("ConfigMap", "here");
+    const { cli, calls } = await openOn({
+      exports: [stateWith(live), full],
+      objects: [{ ...live, immutable: runtime.unknownValue }],
+      live: [live],
+      rejects: ["immutable", 'The ConfigMap "here" is invalid: expected boolean'],
+    });
+    await cli.up();
+    expect(ups(calls)).toHaveLength(1);
   });
 
   test("refuses an object of others, and a stack whose Lease another run holds", async () => {
