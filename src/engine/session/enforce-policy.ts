@@ -37,11 +37,10 @@ export function evaluatePolicies(config: Config, stack: string, objects: readonl
  * Evaluates the policies for a stack's render: needs no cluster, Docker or credentials.
  *
  * @param log receives the program's output
- * @param report receives the line that lists resources without a policy check
  */
-export async function evaluateRender(stack: Stack, log: (line: string) => void, report = log): Promise<PolicyReport> {
+export async function evaluateRender(stack: Stack, log: (line: string) => void): Promise<PolicyReport> {
   const config = stack.config();
-  const objects = await renderObjects({ config: stack.values(), program: programFile(workspace), log }, report);
+  const objects = await renderObjects({ config: stack.values(), program: programFile(workspace), log });
   return evaluatePolicies(config, stack.name, objects);
 }
 

@@ -72,15 +72,8 @@ function placeholderFinder(secretKeys: readonly string[]): (desired: DesiredObje
   };
 }
 
-/**
- * The objects of a render in apply order, with `unknown` for values that only `up` can determine. Other resources are omitted.
- *
- * @param report receives the line that lists the omitted resources
- */
-export async function renderObjects(
-  session: Pick<Session, "config" | "program" | "log">,
-  report: (line: string) => void = session.log,
-): Promise<DesiredObject[]> {
+/** The objects of a render in apply order, with `unknown` for values that only `up` can determine. Other resources are listed and omitted. */
+export async function renderObjects(session: Pick<Session, "config" | "program" | "log">): Promise<DesiredObject[]> {
   const { stack } = session.config;
   const remaining: string[] = [];
   const skip = (what: string) => void remaining.push(what);
@@ -90,7 +83,7 @@ export async function renderObjects(
     true,
   );
   const objects = planWaves(collectObjects(resources, stack, skip)).flatMap((wave) => wave.objects);
-  if (remaining.length > 0) report(skippedLine(remaining));
+  if (remaining.length > 0) session.log(skippedLine(remaining));
   return objects;
 }
 
