@@ -35,6 +35,8 @@ interface Refusal {
   readonly arrange: (shop: TeamShop) => Change["set"] | Promise<Change["set"]>;
   /** Parts of the message, the same for every way. */
   readonly says: (stack: string) => readonly string[];
+  /** Whether a provider would otherwise replace the object, or fail on it. @default false */
+  readonly concernsProvider?: boolean;
 }
 
 const renamedVolume = { "services.files.volumes": { uploads: backedUp } };
@@ -60,6 +62,7 @@ const refusals: readonly Refusal[] = [
   },
   {
     of: "an immutable field of a workload with data",
+    concernsProvider: true,
     arrange: () => ({ "services.db.podManagement": "OrderedReady" }),
     says: (stack) => [
       "the API server rejects 1 object:",
@@ -68,6 +71,7 @@ const refusals: readonly Refusal[] = [
   },
   {
     of: "a foreign object",
+    concernsProvider: true,
     arrange: async (shop) => {
       await shop.kubectl("create", "serviceaccount", "extra");
       onTestFinished(async () => void (await shop.kubectl("delete", "serviceaccount", "extra")));
@@ -81,7 +85,7 @@ const refusals: readonly Refusal[] = [
   {
     of: "an unsigned image",
     arrange: async (shop) => {
-      const [, digest] = (await shop.kubectl("get", "deployment/web", "--output=jsonpath={..image}")).split("@");
+      const digest = await shop.runningDigest();
       const { publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
       const signatures = { publicKey: publicKey.export({ type: "spki", format: "pem" }) };
       // Only a cluster's owner can require signatures.
@@ -148,6 +152,9 @@ afterAll(async () => {
 describe.each(ways)("$name:", (way) => {
   const { stack, port, isPlain = false } = way;
   const isDirect = way.provider === undefined;
+  /** The stand-in only runs the stories that depend on how a provider creates, replaces and refreshes objects. */
+  const isStandIn = way.provider === "stand-in";
+  const story = test.skipIf(isStandIn);
   const url = `http://localhost:${port}`;
   let shop: TeamShop;
   let firstOutput: string;
@@ -185,10 +192,10 @@ describe.each(ways)("$name:", (way) => {
   }
 
   /** The harmless change beside the refused one shows whether the run has begun to apply objects. */
-  async function expectRefusal(set: Change["set"], says: readonly string[], command = shop.up): Promise<string> {
+  async function expectRefusal(set: Change["set"], says: readonly string[], fails = true): Promise<string> {
     const before = await objects();
-    const { code, output } = await shop.try(command, { set: { ...set, "services.web.env.MODE": "refused" } });
-    expect(code, output).not.toBe(0);
+    const { code, output } = await shop.try(shop.up, { set: { ...set, "services.web.env.MODE": "refused" } });
+    expect(code !== 0, output).toBe(fails);
     for (const part of says) expect(output).toContain(part);
     // Neither a stack trace, nor a dump of an error's properties, nor colours.
     expect(output).not.toMatch(/^\s+at .*:\d+:\d+\)?( \{)?$|^\s+problems: \[|\p{Cc}\[\d+m/mu);
@@ -220,14 +227,14 @@ describe.each(ways)("$name:", (way) => {
     expect(await shop.kubectl("get", "deployment/web", ...managers)).toMatch(isDirect ? /quorum/ : /pulumi-kubernetes/);
   });
 
-  test("the first backup is verified, and fails the run if its store rejects it", async () => {
+  story("the first backup is verified, and fails the run if its store rejects it", async () => {
     expect(firstOutput).toContain("files/data: first backup with these settings");
     const { code, output } = await shop.try(shop.up, { set: { "backup.password": "another password altogether" } });
     expect(code, output).not.toBe(0);
     expect(output).toContain("the stack is deployed, but its backups do not work");
   });
 
-  test("the outputs have the URLs of the app and the dashboards", async () => {
+  story("the outputs have the URLs of the app and the dashboards", async () => {
     const json = isPlain ? await shop.run("pulumi stack output --json") : await quorum("output --json");
     const { urls } = JSON.parse(json.slice(json.indexOf("{"), json.lastIndexOf("}") + 1)) as {
       urls: Record<string, string>;
@@ -244,7 +251,7 @@ describe.each(ways)("$name:", (way) => {
     await expectData();
   });
 
-  test("drift is quiet for an unchanged stack", async () => {
+  story("drift is quiet for an unchanged stack", async () => {
     const clone = await shop.clone();
     expect(await clone.shell(`npx --no quorum drift ${stack}`)).toContain(`no drift in ${stack}`);
     if (!isDirect) await shop.run("pulumi preview --expect-no-changes");
@@ -263,12 +270,14 @@ describe.each(ways)("$name:", (way) => {
     expect(await schedule()).toBe("0 0 1 1 *");
   });
 
-  test.for(refusals.map((refusal) => [refusal.of, refusal] as const))("refuses %s", async ([, { arrange, says }]) => {
-    await expectRefusal(await arrange(shop), says(stack));
-    await expectData();
-  });
+  for (const { of, arrange, says, concernsProvider = false } of refusals) {
+    (concernsProvider ? test : story)(`refuses ${of}`, async () => {
+      await expectRefusal(await arrange(shop), says(stack));
+      await expectData();
+    });
+  }
 
-  test("refuses to start a service whose restore is unfinished", async () => {
+  story("refuses to start a service whose restore is unfinished", async () => {
     await quorum("backup run files/data");
     const restore = "backup restore files/data --overwrite --yes";
     const stopped = `kubectl wait deployment/files --namespace ${stack} --for=jsonpath={.spec.replicas}=0 --timeout=180s`;
@@ -282,7 +291,7 @@ describe.each(ways)("$name:", (way) => {
     await expectData();
   });
 
-  test("history has each release, and rollback restores the code and the variable", async () => {
+  story("history has each release, and rollback restores the code and the variable", async () => {
     const good = await answer();
     await deploy("bad", { version: "v3" });
     const json = await (await shop.clone()).shell(`npx --no quorum history --json --stack ${stack}`);
@@ -294,7 +303,7 @@ describe.each(ways)("$name:", (way) => {
     await expectData();
   });
 
-  test("the changes of quorum dev are undone by the next deployment", async () => {
+  story("the changes of quorum dev are undone by the next deployment", async () => {
     await deploy("before-dev");
     const deployed = await answer();
     const clone = await shop.clone();
@@ -307,18 +316,15 @@ describe.each(ways)("$name:", (way) => {
     await answerAt(url, deployed);
   });
 
-  test("a worker without a probe that crashes after 3 s fails the run", async () => {
-    const worker = {
-      ...busybox,
-      port: undefined,
-      protocol: undefined,
-      command: ["sh", "-c", "sleep 3; echo no queue; exit 1"],
-    };
+  story("a worker without a probe that crashes after 3 s fails the run", async () => {
+    // Pulumi's provider accepts a StatefulSet as soon as its pod is ready. For a Deployment, it fails by itself after ten minutes.
+    const command = ["sh", "-c", "sleep 3; echo no queue; exit 1"];
+    const worker = { ...busybox, kind: "StatefulSet", port: undefined, protocol: undefined, command };
     const { code, output } = await shop.try(shop.up, { set: { "services.worker": worker } });
     expect(code, output).not.toBe(0);
     expect(output).toMatch(/worker[^]*no queue/);
     await deploy("without-worker");
-    expect(await shop.kubectl("get", "deployments", "--output=name")).not.toContain("worker");
+    expect(await shop.kubectl("get", "statefulsets", "--output=name")).not.toContain("worker");
   });
 
   test.skipIf(isDirect)("before edition 4, a replacement that loses no data only gets a warning", async () => {
@@ -334,13 +340,16 @@ describe.each(ways)("$name:", (way) => {
     await expectData();
   });
 
-  test("before edition 4, a policy that is mandatory only by default is a warning for Pulumi's own commands", async () => {
-    const byDefault = { edition: 3, "policy.enforcement": undefined };
-    const says = [`stack ${stack} violates the policy, so nothing was changed`];
-    if (!isPlain) return void (await expectRefusal(byDefault, says));
-    await expectRefusal({ ...byDefault, "policy.enforcement": "mandatory" }, says);
-    expect(await deploy("violating", { set: byDefault })).toMatch(/warning: [^]*protected-data/);
-  });
+  story(
+    "before edition 4, a policy that is mandatory only by default is a warning for Pulumi's own commands",
+    async () => {
+      const byDefault = { edition: 3, "policy.enforcement": undefined };
+      const says = [`stack ${stack} violates the policy, so nothing was changed`];
+      if (!isPlain) return void (await expectRefusal(byDefault, says));
+      await expectRefusal({ ...byDefault, "policy.enforcement": "mandatory" }, says);
+      expect(await deploy("violating", { set: byDefault })).toMatch(/warning: [^]*protected-data/);
+    },
+  );
 
   /** Undoes the stories of edition 3. */
   const current = { edition: 4, "policy.enforcement": "advisory" };
@@ -353,14 +362,14 @@ describe.each(ways)("$name:", (way) => {
     expect(await claims()).toContain("files-uploads");
   });
 
-  test.skipIf(isPlain)("an empty volume is deployed with --allow-empty-volumes", async () => {
+  test.skipIf(isPlain || isStandIn)("an empty volume is deployed with --allow-empty-volumes", async () => {
     await inPod("deployment/files", "touch /data/old");
     await deploy("flagged", { set: { "services.files.volumes": { other: backedUp } } }, "--allow-empty-volumes");
     expect(await inPod("deployment/files", "ls /data")).toBe("");
     expect(await claims()).toContain("files-other");
   });
 
-  test("the claim of a removed StatefulSet stays, with its data", async () => {
+  story("the claim of a removed StatefulSet stays, with its data", async () => {
     await deploy("without-db", { set: { "services.db": undefined } });
     expect(await shop.kubectl("get", "statefulsets", "--output=name")).not.toContain("/db");
     await shop.kubectl("wait", "pod/db-0", "--for=delete", "--timeout=120s");
@@ -368,11 +377,23 @@ describe.each(ways)("$name:", (way) => {
     expect(await inPod("statefulset/db", "cat /data/orders")).toBe("3 orders\n");
   });
 
-  test("refuses a stack that was handed over, until it is handed back", async () => {
+  story("a variable can become a secret", async () => {
+    const secrets = { env: { HANGING_URL: "http://secret" } };
+    await deploy("secret", { set: { "services.web.env.HANGING_URL": undefined, "services.web.secrets": secrets } });
+    const variable = () => inPod("deployment/web", "printenv HANGING_URL");
+    await expect.poll(variable, { timeout: 60_000 }).toBe("http://secret\n");
+  });
+
+  story("refuses a stack that was handed over, until it is handed back", async () => {
+    // Manifests in Git need a digest, and cannot have secrets in plain text.
+    const withoutSecrets = { backup: undefined, "services.files": undefined, "services.web.secrets": undefined };
+    await deploy("pinned", { set: { ...withoutSecrets, "images.builds.shop.digest": await shop.runningDigest() } });
     await quorum("handover argocd --yes");
     const web = await uidOf("deployment/web");
     try {
-      await expectRefusal({}, [`Argo CD delivers stack ${stack}; change its manifests with npx quorum render`]);
+      const says = [`Argo CD delivers stack ${stack}; change its manifests with npx quorum render`];
+      // The direct engine skips the objects, but succeeds, as it still updates images and hosts.
+      await expectRefusal({}, says, !isDirect);
     } finally {
       await quorum("handover quorum --yes");
       // Only quorum's command imports objects into Pulumi's state.
@@ -385,6 +406,8 @@ describe.each(ways)("$name:", (way) => {
   test("the removal leaves nothing", async () => {
     await (isPlain ? shop.run("pulumi destroy --yes --skip-preview") : quorum("down --yes"));
     await expect.poll(() => objectsOf(stack), { timeout: 120_000, interval: 5000 }).toEqual([]);
+    // `pulumi destroy` does not run the program, so it leaves the releases.
+    if (isPlain) await quorum("down --yes");
     const records = await kubectl(["get", "configmaps,leases", "--namespace=quorum-system", "--output=name"]);
     expect(records).not.toContain(stack);
   });

@@ -186,6 +186,11 @@ export class TeamShop {
     return kubectl(["--namespace", this.way.stack, ...args]);
   }
 
+  /** The digest of the app's image in the cluster. */
+  async runningDigest(): Promise<string | undefined> {
+    return (await this.kubectl("get", "deployment/web", "--output=jsonpath={..image}")).split("@")[1];
+  }
+
   /** Also removes what a failed story has left in the cluster. */
   async remove(): Promise<void> {
     const { stack } = this.way;
