@@ -39,7 +39,7 @@ export async function benchPackage({ rounds = 7, log }: BenchOptions): Promise<R
 }
 
 /** @returns the size of the archive */
-async function install(project: string): Promise<number> {
+export async function install(project: string): Promise<number> {
   await buildPackage(root, join(project, "dist"));
   const archive = (await run("npm", ["pack", "./dist", "--silent"], { cwd: project })).trim();
   writeFileSync(join(project, "package.json"), '{ "private": true, "type": "module" }\n');
@@ -51,7 +51,7 @@ async function install(project: string): Promise<number> {
 }
 
 /** Without npx, whose own start is no part of quorum. */
-function installed(project: string, ...args: string[]): MeasuredCommand {
+export function installed(project: string, ...args: string[]): MeasuredCommand {
   const command = join(project, "node_modules/quorum/src/cli/launch.js");
   return { file: process.execPath, args: [command, ...args], cwd: project };
 }

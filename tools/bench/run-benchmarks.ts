@@ -18,6 +18,7 @@ import { benchMesh } from "./mesh.ts";
 import { benchMonitoring } from "./monitoring.ts";
 import { benchNodes } from "./nodes.ts";
 import { benchPackage } from "./package.ts";
+import { benchPulumi } from "./pulumi-checks.ts";
 import { benchDir } from "./bench-paths.ts";
 import { benchRender } from "./render.ts";
 import { benchStart, type StartKind, startRows } from "./start.ts";
@@ -43,6 +44,7 @@ const withoutPeers: Readonly<Record<string, (options: Requested & BenchOptions) 
   status: benchStatus,
   library: () => benchLibrary(log),
   package: benchPackage,
+  pulumi: benchPulumi,
 };
 
 const known = ["render", "delivery", ...Object.keys(withoutPeers)];
