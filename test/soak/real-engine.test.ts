@@ -1,18 +1,13 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { partVersion } from "../../src/local/toolchain/parts.ts";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
 import { kubectl, objectsOf, succeed } from "../e2e/support/quorum.ts";
 import { RealCli } from "./support/real-engine/real-cli.ts";
 
-/**
- * A stack with Pulumi's real engine and its own commands: previewed, deployed, refreshed, changed, destroyed, and
- * compared with the direct engine's result. The Kubernetes provider is Pulumi's own if the machine has it.
- */
+/** Previews and documents of the Pulumi CLI, compared with the direct engine. one-deployment.test.ts has the stories that both share. */
 const stack = new OwnStack("real-engine");
 stack.engine = "cli";
 const cli = new RealCli();
 const { env } = cli;
-const numbers: Record<string, number | string> = {};
 
 const sections = (greeting: string, more = {}): Sections => ({
   images: { ...stack.images, digests: "allowed", builds: {} },
@@ -30,20 +25,8 @@ const sections = (greeting: string, more = {}): Sections => ({
   jobs: { tick: { schedule: "*/5 * * * *", call: "web/" } },
 });
 
-beforeAll(async () => {
-  await cli.start();
-  numbers["engine"] = `Pulumi ${partVersion("pulumi")}`;
-});
-
-afterAll(async () => {
-  try {
-    await succeed(["down", ...stack.flags(sections("hello"))], env);
-  } finally {
-    cli.stop();
-    const lines = Object.entries(numbers).map(([what, value]) => `${what}: ${value}`);
-    console.log(lines.join("\n"));
-  }
-});
+beforeAll(() => cli.start());
+afterAll(() => succeed(["down", ...stack.flags(sections("hello"))], env).finally(() => cli.stop()));
 
 /** How many resources a CLI preview would create, change, keep and so on. */
 async function previewed(greeting: string): Promise<Readonly<Record<string, number>>> {
@@ -61,10 +44,8 @@ const objects = async () =>
 test("is previewed before it exists, and comes up as previewed", async () => {
   const { create = 0 } = await previewed("hello");
   expect(await objects()).toEqual([]);
-  numbers["resources previewed"] = create;
-  const { stdout, seconds } = await up("hello");
+  const { stdout } = await up("hello");
   expect(Number(/\+ (\d+) created/.exec(stdout)?.[1])).toBe(create);
-  Object.assign(numbers, { created: create, "seconds until up": Math.round(seconds) });
 });
 
 test("prints its outputs, also as the only document of up", async () => {
@@ -78,27 +59,17 @@ test("prints its outputs, also as the only document of up", async () => {
 test("then has nothing to change, also under the direct engine", async () => {
   const { same = 0, ...changes } = await previewed("hello");
   expect(changes).toEqual({});
-  numbers["unchanged"] = same;
+  expect(same).toBeGreaterThan(0);
   const direct = [...stack.flags(sections("hello")).slice(0, -1), "direct"];
   const { stdout } = await succeed(["preview", "--json", ...direct], env);
   const { objects: listed } = JSON.parse(stdout) as { objects: { action: string }[] };
   // Objects that it would only adopt already match the program.
   const differing = listed.filter(({ action }) => action !== "adopt");
-  numbers["objects that differ between the engines"] = differing.length;
   expect(differing).toEqual([]);
 });
 
-test("applies changes, and re-creates objects that a refresh finds missing", async () => {
+test("previews a changed variable as one update", async () => {
   expect(await previewed("goodbye")).toMatchObject({ update: 1 });
-  await up("goodbye");
-  const path = "jsonpath={.spec.template.spec.containers[0].env[?(@.name=='GREETING')].value}";
-  expect(await kubectl(["get", "deployment", "web", "-n", stack.apps, "-o", path])).toBe("goodbye");
-  await kubectl(["delete", "service", "web", "-n", stack.apps]);
-  const refreshed = await cli.run(stack.name, "refresh", "--yes");
-  expect(refreshed.code, refreshed.stderr + refreshed.stdout).toBe(0);
-  expect(await previewed("goodbye")).toMatchObject({ create: 1 });
-  await up("goodbye");
-  expect(await kubectl(["get", "service", "web", "-n", stack.apps, "-o", "name"])).toBe("service/web\n");
 });
 
 test("drops a variable that the direct engine has set, after the CLI has adopted the stack", async () => {
@@ -110,12 +81,4 @@ test("drops a variable that the direct engine has set, after the CLI has adopted
   expect(await variables()).toContain("REMOVED");
   await up("goodbye");
   expect(await variables()).not.toContain("REMOVED");
-});
-
-test("is destroyed completely", async () => {
-  const before = (await objects()).length;
-  const { stdout } = await succeed(["down", ...stack.flags(sections("goodbye"))], env);
-  numbers["destroyed"] = Number(/- (\d+) deleted/.exec(stdout)?.[1]);
-  expect(before).toBeGreaterThan(0);
-  expect(await objects()).toEqual([]);
 });
