@@ -36,7 +36,7 @@ require("node:http").createServer((request, response) => {
   );
 }
 
-/** The direct engine builds them. The replacement of Pulumi's providers cannot, so the CLI gets their digests. */
+/** The direct engine builds the images, and the CLI gets their digests. */
 const digests: Record<string, string | undefined> = {};
 
 describe.each([
@@ -179,7 +179,7 @@ describe.each([
     expect((await run("bad", "preview")).stdout).not.toContain("from kubectl");
   }, 900_000);
 
-  // The replacement of Pulumi's provider updates a renamed Job instead of replacing it, so it cannot adopt the stack again.
+  // one-deployment.test.ts hands over the stacks of the Pulumi CLI.
   if (engine === "cli") return;
 
   test("after a handover, both commands point to Git and change nothing", async () => {
