@@ -3,7 +3,7 @@ import { consentKey, type DataRules } from "../plan/workloads/index.ts";
 import type { EmptyKeys } from "./empty-keys.ts";
 import { parseValue } from "./parse.ts";
 import { isRollback } from "./rollback-run.ts";
-import { defaultsOf } from "./schema/editions.ts";
+import { defaultsOfValues } from "./schema/editions.ts";
 
 type Values = Readonly<Record<string, string>>;
 
@@ -17,7 +17,7 @@ export function withRemovedVolumes(values: Values, emptyKeys: EmptyKeys | undefi
 
 /** What the checks of a stack's data need to know beyond its objects. */
 export function dataRulesOf(values: Values): DataRules {
-  const { refusesLostClaims } = defaultsOf(Number(values["quorum:edition"] ?? 1));
+  const { refusesLostClaims } = defaultsOfValues(values);
   const { generatedSecrets } = mapOf(parseValue(values["quorum:security"] ?? "{}"));
   return {
     generatedSecrets: Object.keys(mapOf(generatedSecrets)),

@@ -1,5 +1,6 @@
 import { createInterface } from "node:readline";
 import * as pulumi from "@pulumi/pulumi";
+import { refusals } from "../../../policy/check-policy.ts";
 import { asPartial } from "../../config/runner.ts";
 import { defaultsOf } from "../../config/schema/editions.ts";
 import { kubeconfigPath, stackAccess } from "../../engine/kubernetes/cluster-access.ts";
@@ -89,7 +90,7 @@ function enforceUnderPulumi(
   const config = stack.config();
   const report = evaluatePolicies(config, stack.name, objects);
   const isStrict = defaultsOf(config.edition).isStrictUnderPulumi || config.policy.enforcement !== undefined;
-  if (isStrict || report.violations.every(({ level }) => level === "advisory")) return enforce(report, log);
+  if (isStrict || refusals(report).length === 0) return enforce(report, log);
   enforce(
     evaluatePolicies({ ...config, policy: { ...config.policy, enforcement: "advisory" } }, stack.name, objects),
     log,

@@ -111,3 +111,7 @@ export const editionSchema = z
 export function defaultsOf(edition = 1): EditionDefaults {
   return editions[edition as keyof typeof editions];
 }
+
+/** The defaults of a stack whose values are still Pulumi's strings. */
+export const defaultsOfValues = (values: Readonly<Record<string, string>>): EditionDefaults =>
+  defaultsOf(Number(values["quorum:edition"] ?? 1));

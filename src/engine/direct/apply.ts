@@ -14,7 +14,7 @@ import { OneOffJobs, rememberEnded } from "../planner/one-off.ts";
 import { readRefusals, refusalError } from "../kubernetes/rejections.ts";
 import { rollsBack, readGoodStates } from "../kubernetes/last-good.ts";
 import { restoreByApply, waitOrRollBack } from "../rollout/rollback.ts";
-import type { Removal } from "../inventory/removals.ts";
+import { deletedOf, type Removal } from "../inventory/removals.ts";
 import { releaseReplicas } from "../inventory/scale.ts";
 import { timed } from "../../system/phases.ts";
 import type { Wave } from "../runtime/waves.ts";
@@ -184,7 +184,7 @@ function deletionRank({ kind }: InventoryEntry): number {
 
 /** Objects to delete, in reverse order of creation: routes first, workloads before their dependencies, claims and namespaces last. */
 export function deletions(removals: readonly Removal[]): InventoryEntry[] {
-  const removed = removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
+  const removed = deletedOf(removals);
   const first = (entry: InventoryEntry) => (workloads.has(entry.kind) ? 0 : 1);
   return removed
     .map((entry, index) => ({ entry, index }))

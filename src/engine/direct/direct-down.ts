@@ -6,7 +6,7 @@ import type { StackHome } from "../inventory/stack-home.ts";
 import { entriesOf, inventoryIdentity, readInventory, unionOf } from "../inventory/inventory.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
 import { lossesOfRemoval } from "../inventory/data-loss.ts";
-import { planRemovals, type Removal } from "../inventory/removals.ts";
+import { deletedOf, planRemovals, type Removal } from "../inventory/removals.ts";
 import { Lease } from "../inventory/lease.ts";
 import { removeSystemNamespace } from "../inventory/system-namespace.ts";
 import { getPermitted } from "../kubernetes/read-objects.ts";
@@ -31,7 +31,7 @@ export async function down(session: Session): Promise<void> {
     return;
   }
   if (session.confirm !== undefined) {
-    const removed = removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
+    const removed = deletedOf(removals);
     await session.confirm(await lossesOfRemoval(kubectl, removed));
   }
   await removeObjects(session, kubectl, home, removals);

@@ -17,7 +17,7 @@ import { keepClaims } from "./keep-claims.ts";
 import { resizeProblems } from "./resized-claims.ts";
 
 /** Exit code if a change is refused, as for a violated policy. */
-const refusedExitCode = 3;
+export const refusedExitCode = 3;
 
 interface GuardedChange {
   /** The stack's workloads and claims in the cluster. */

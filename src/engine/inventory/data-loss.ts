@@ -15,6 +15,7 @@ import {
 } from "../runtime/objects.ts";
 import { getPermitted } from "../kubernetes/read-objects.ts";
 import { leavesReplicas } from "./scale.ts";
+import { deletedOf } from "./removals.ts";
 
 /** An object that `up` deletes or shrinks, with the data that are lost: they are neither in the program nor in the state. */
 export interface DataLoss {
@@ -62,7 +63,7 @@ export async function findLosses(
   kubectl: Kubectl,
   { changes, removals }: { readonly changes: readonly Resizing[]; readonly removals: readonly RemovedObject[] },
 ): Promise<DataLoss[]> {
-  const removed = removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
+  const removed = deletedOf(removals);
   const identities = removed.filter(mayHold);
   const live = identities.length === 0 ? [] : await kubectl.get(identities);
   const namespaces = new Set(live.filter(({ kind }) => kind === "Namespace").map(({ metadata }) => metadata.name));

@@ -1,4 +1,4 @@
-import { defaultsOf } from "../../config/schema/editions.ts";
+import { defaultsOfValues } from "../../config/schema/editions.ts";
 import { list } from "../../plan/util/index.ts";
 import { twoAtATime } from "../../system/concurrency.ts";
 import { type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
@@ -115,7 +115,7 @@ export function takeKubectlFields(live: KubeObject): KubeObject {
 }
 
 export function removesKubectlFields({ values }: PulumiConfig): boolean {
-  return defaultsOf(Number(values["quorum:edition"] ?? 1)).removesKubectlFields;
+  return defaultsOfValues(values).removesKubectlFields;
 }
 
 /** `! web has env[DEBUG] from kubectl; up removes it`. Values are not shown, as they may be secrets. */

@@ -11,6 +11,13 @@ export interface Removal {
   readonly keptBecause: string | undefined;
 }
 
+/** The objects among removals that are deleted. */
+export function deletedOf<Entry>(
+  removals: readonly { readonly entry: Entry; readonly keptBecause: string | undefined }[],
+): Entry[] {
+  return removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
+}
+
 /** Decides whether to delete or keep each object that is in the inventory but no longer in the program. */
 export async function planRemovals(
   kubectl: Kubectl,

@@ -7,6 +7,7 @@ import { identityOf, type KubeObject, type ObjectIdentity } from "../runtime/obj
 import { unknown } from "../runtime/registration.ts";
 import type { ChangePlan, ObjectChange } from "./changes.ts";
 import { appOfPolicy, connectionChanges, connectionLines } from "./connection-lines.ts";
+import { deletedOf } from "../inventory/removals.ts";
 
 const isWorkload = ({ kind }: Pick<KubeObject, "kind">): boolean =>
   servingKinds.has(kind) || kind === "Job" || kind === "CronJob";
@@ -26,7 +27,7 @@ const appOf = (object: KubeObject): string | undefined => object.metadata.labels
 /** The changes of a plan by service and job: `~ web: new image, replicas 2 → 3`. */
 export function appLines({ changes, removals }: ChangePlan): string[] {
   const created = changes.filter(({ action }) => action === "create").map(({ object }) => object);
-  const deleted = removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
+  const deleted = deletedOf(removals);
   // The name of a one-off Job ends with a hash of its content.
   const isRunOf = (job: KubeObject, { kind, name }: ObjectIdentity) =>
     job.kind === "Job" && kind === "Job" && name.replace(/-[0-9a-f]+$/, "") === job.metadata.labels?.[jobLabel];

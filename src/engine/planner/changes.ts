@@ -3,7 +3,7 @@ import { deliveredBy, DeliveredError, deliveryFix } from "../inventory/delivered
 import { guardData } from "../inventory/data-guards.ts";
 import { refuseForeign } from "../inventory/foreign.ts";
 import { isOurs, type StackHome } from "../inventory/stack-home.ts";
-import { planRemovals, type Removal } from "../inventory/removals.ts";
+import { deletedOf, planRemovals, type Removal } from "../inventory/removals.ts";
 import { mapValues, valueAt } from "../../plan/util/index.ts";
 import { type DataRules, isServing } from "../../plan/workloads/index.ts";
 import { chooseTargets } from "./choose-targets.ts";
@@ -160,7 +160,7 @@ export async function planChanges(
         live !== undefined && changes[index]?.action === "same" && !holdsSecret(desired) ? [{ live, dryRun }] : [],
       ),
     );
-  const deleted = removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
+  const deleted = deletedOf(removals);
   const remembered = chosen === undefined ? [] : withoutThose(known, deleted);
   const desired = new Set([...all.map(({ desired }) => desired.key), keyOf(inventoryAt)]);
   const awaited = leaving.map(identityOf).filter((identity) => desired.has(keyOf(identity)));

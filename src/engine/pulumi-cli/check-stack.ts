@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { stackLabel } from "../../../components/platform/stack-labels.ts";
 import { offline } from "../../config/offline.ts";
 import { recordOf } from "../../config/record-file.ts";
-import { defaultsOf } from "../../config/schema/editions.ts";
+import { defaultsOfValues } from "../../config/schema/editions.ts";
 import { kubeconfigStep } from "../../plan/control-plane/steps/index.ts";
 import { reappliedAnnotation } from "../../program/supervisor.ts";
 import { Interrupted } from "../../system/errors.ts";
@@ -202,7 +202,7 @@ async function refuseReplacements(
   if (refusals.length === 0) return;
   const objects = refusals.map(({ object }) => identityOf(object));
   if (
-    defaultsOf(Number(config.values["quorum:edition"] ?? 1)).isStrictUnderPulumi ||
+    defaultsOfValues(config.values).isStrictUnderPulumi ||
     objects.some(({ kind }) => kind.startsWith("PersistentVolume")) ||
     (await lossesOfRemoval(kubectl, objects)).length > 0
   )

@@ -12,6 +12,7 @@ import type { Outputs, UpOptions } from "../engine.ts";
 import { withoutTag } from "../images/image-job.ts";
 import { findLosses, lossesOfRemoval } from "../inventory/data-loss.ts";
 import { keepClaims } from "../inventory/keep-claims.ts";
+import { deletedOf } from "../inventory/removals.ts";
 import { kubeconfigPath } from "../kubernetes/cluster-access.ts";
 import type { KubectlTarget } from "../kubernetes/kubectl.ts";
 import { describe, pulumiId } from "../runtime/objects.ts";
@@ -186,10 +187,8 @@ async function upWith(
   };
   let after = state;
   await supervise(session, checked, async () => {
-    const removed = cluster?.plan.removals.flatMap(({ entry, keptBecause }) =>
-      keptBecause === undefined ? entry : [],
-    );
-    if (cluster !== undefined) await keepClaims(removed ?? [], { ...session, kubectl: cluster.kubectl });
+    if (cluster !== undefined)
+      await keepClaims(deletedOf(cluster.plan.removals), { ...session, kubectl: cluster.kubectl });
     const args = [...change, ...(isStale && !refreshesLater ? ["--refresh"] : [])];
     const failure = failureOf("up", await withoutTasks(() => onStack(args, { inherit: true, env })));
     after = await exportState(onStack, "--show-secrets").then(readPulumiState, (error: unknown) => {

@@ -3,6 +3,7 @@ import { type ProgramMessage, reappliedAnnotation } from "../../program/supervis
 import { ExitError } from "../../system/errors.ts";
 import type { UpOptions } from "../engine.ts";
 import { liveEntry } from "../inventory/adopt.ts";
+import { refusedExitCode } from "../inventory/data-guards.ts";
 import { keepClaims } from "../inventory/keep-claims.ts";
 import { isOurs } from "../inventory/stack-home.ts";
 import { annotationsOf } from "../kubernetes/live-fields.ts";
@@ -22,7 +23,7 @@ const nameOf = ({ kind, metadata }: KubeObject): string => `${kind}/${metadata.n
 
 /** Checks the run of a program, and lets it continue. @throws with what is refused */
 export async function checkProgram(session: Session, program: RunningProgram): Promise<void> {
-  const checked = await checkStack(session, { ...program, isUp: false });
+  const checked = await checkStack(session, program);
   refuseTransfers(checked);
   await reportChecks(session, checked);
   program.proceed(reappliedOf(checked));
@@ -54,7 +55,7 @@ function refuseTransfers({ cluster }: CheckedStack): void {
   if (replaced.length === 0) return;
   throw new ExitError(
     `another workload gets the volume of ${list(replaced.map(identityOf).map(describe))}, which must stop first, so no object was changed; deploy this change with npx quorum up`,
-    3,
+    refusedExitCode,
   );
 }
 
