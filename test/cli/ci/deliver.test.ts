@@ -100,8 +100,9 @@ test("a mistake in the last stack's file stops it before the first", async () =>
 
 test("start on a context pins tags and waits for certificates, as up does", async () => {
   await fakeKubectl();
-  // A chart of cert-manager with one object.
-  fakeProgram("helm", `echo '{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "cert-manager"}}'`);
+  // A chart of cert-manager with one object. Like the real helm, this one reads its values: otherwise writing them could fail.
+  const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "cert-manager" } };
+  fakeProgram("helm", `cat >/dev/null; echo '${JSON.stringify(object)}'`);
   const pinned = registry.image("shop", "2", ["shop"]);
   const web = {
     image: `${registry.host}/shop:2`,
@@ -114,6 +115,6 @@ test("start on a context pins tags and waits for certificates, as up does", asyn
     ...files,
     "chart/Chart.yaml": "name: cert-manager\nversion: 1.0.0\n",
   });
-  expect(readFileSync(join(root, "Pulumi.shop.yaml"), "utf8")).toContain(`shop:2@${pinned}`);
+  expect(readFileSync(join(root, "Pulumi.shop.yaml"), "utf8"), text).toContain(`shop:2@${pinned}`);
   expect(text).toContain("the stack is deployed, but has no certificate for these hostnames");
 });
