@@ -5,6 +5,7 @@ import type { Mapping } from "../plan/objects/index.ts";
 import { completeJob, completeService, type Job, type Service } from "./complete.ts";
 import { knownImages } from "./read-known-images.ts";
 import { accountOwner, inheritFrom } from "./inherit.ts";
+import { staleMigrationWarnings } from "./inherited-version.ts";
 import type { EditionDefaults } from "./schema/editions.ts";
 import { sections } from "./schema/sections.ts";
 import { jobName, jobSchema } from "./schema/jobs.ts";
@@ -57,8 +58,11 @@ export function readApplications(
       warn(item.warnings);
       return item.value;
     });
-  const services = readEach(whole("services", given), "services", read, serviceName, serviceSchema);
-  const jobs = readEach(whole("jobs", spelled("jobs", Object.keys(jobSchema.shape))), "jobs", read, jobName, jobSchema);
+  const wholeServices = whole("services", given);
+  const services = readEach(wholeServices, "services", read, serviceName, serviceSchema);
+  const wholeJobs = whole("jobs", spelled("jobs", Object.keys(jobSchema.shape)));
+  const jobs = readEach(wholeJobs, "jobs", read, jobName, jobSchema);
+  warn(staleMigrationWarnings(mapOf(wholeJobs), mapOf(wholeServices)));
   const known = knownImages();
   const withAccount = <Item extends Service | Job>(section: "services" | "jobs", name: string, item: Item): Item => {
     const owner = defaults.inheritsAccess ? accountOwner(mapOf(raw[section])[name], mapOf(given)) : undefined;

@@ -10,6 +10,7 @@ import {
   withoutKeys,
 } from "../plan/util/index.ts";
 import type { Mapping } from "../plan/objects/index.ts";
+import { inheritedVersion } from "./inherited-version.ts";
 
 /** Keys that determine how a process is run: not its external access, replicas or data. */
 const taken = [
@@ -21,7 +22,7 @@ const taken = [
 interface Inheritor {
   readonly value: unknown;
   readonly problems: readonly Problem[];
-  /** What it would also inherit with `inheritsAccess`. */
+  /** Doubts about the version that it follows, and what it would also inherit with `inheritsAccess`. */
   readonly warnings: readonly string[];
 }
 
@@ -43,14 +44,15 @@ export function inheritFrom(key: string, given: unknown, services: Mapping, inhe
   });
   if (!isMapping(other)) return refuse("it must be the name of another service; declare it, or use another");
   if (typeof other["like"] === "string") return refuse(`that one has like: ${other["like"]} itself; use the same here`);
-  const base = withAbsolutePaths(withoutOwnCall(other, like, own["before"]), like);
+  const { settings, warnings } = inheritedVersion(key, given, other);
+  const base = withAbsolutePaths(withoutOwnCall(settings, like, own["before"]), like);
   const env = { ...mapOf(base["env"]), ...mapOf(own["env"]) };
   const plain = { ...pick(base, (name) => taken.includes(name)), ...own, ...withoutEmptyFields({ env }) };
   const access = accessOf({ base, like, own, isJob: key.startsWith("quorum:jobs.") });
-  if (inheritsAccess) return { value: { ...plain, ...access }, problems: [], warnings: [] };
+  if (inheritsAccess) return { value: { ...plain, ...access }, problems: [], warnings };
   const lost = Object.entries(access).flatMap(([name, value]) => missingKeys(name, value, plain[name]));
   const warning = `${key}.like is "${like}", but it does not inherit ${list(lost)}; set what it needs here, or set quorum:edition to 3`;
-  return { value: plain, problems: [], warnings: lost.length === 0 ? [] : [warning] };
+  return { value: plain, problems: [], warnings: lost.length === 0 ? warnings : [...warnings, warning] };
 }
 
 const pick = (from: unknown, isRequested: (name: string, value: unknown) => boolean): Mapping =>

@@ -18,6 +18,7 @@ import { CreatedServices, stackOutputs } from "./outputs.ts";
 import { ObjectPatches } from "./patches.ts";
 import { preparePlainPulumi } from "./plain-pulumi.ts";
 import { createIngressController, createPlatform, createRegistry, createUi, type Platform } from "./platform.ts";
+import { warnAboutOlderMigrations } from "./preflight/older-migrations.ts";
 import { keepPodsWithData } from "./preflight/pods-with-data.ts";
 import { warnAboutDeniedCalls } from "./preflight/refused-calls.ts";
 import { warnAboutRefusedPods } from "./preflight/refused-pods.ts";
@@ -29,7 +30,13 @@ import { objectTransformations } from "./transformations.ts";
 import { logWarnings } from "./warnings.ts";
 
 /** These read the cluster, and can stop the program before any object changes. */
-const preflightChecks = [keepPodsWithData, checkRootUsers, warnAboutDeniedCalls, warnAboutRefusedPods];
+const preflightChecks = [
+  keepPodsWithData,
+  checkRootUsers,
+  warnAboutDeniedCalls,
+  warnAboutRefusedPods,
+  warnAboutOlderMigrations,
+];
 
 /**
  * Creates everything that the stack file describes, and returns the stack's outputs.
