@@ -1317,7 +1317,7 @@ export { gatewayApi, type MeshObject, networking, seconds, security } from "../.
 export { attempt, compareText, isMapping as isMapping$2, listOf, mapOf, mapStrings as mapTexts, mapValues, present, stringsIn as textsIn, valueAt, withoutEmptyFields, withoutKeys } from "../../src/plan/util/values.ts";
 
 // plan/mesh/mesh-parts plan/mesh/traffic-settings plan/parts/index plan/parts/mesh-parts
-export { cniAgent, drainFor, edgeGatewayName, egressGateway, egressPortOf, gatewaySelector, hasEgressGateway, ingressGateway, injectionLabels, isMember, isMeshed, istiod, type MeshMode, meshPorts, podInjectionLabels, proxyStatsPath, defaultDrainSeconds as usualDrainSeconds } from "../../src/plan/catalog/mesh-parts.ts";
+export { cniAgent, proxyAnnotations as drainFor, edgeGatewayName, egressGateway, egressPortOf, gatewaySelector, hasEgressGateway, ingressGateway, injectionLabels, isMember, isMeshed, istiod, type MeshMode, meshPorts, podInjectionLabels, proxyStatsPath, defaultDrainSeconds as usualDrainSeconds } from "../../src/plan/catalog/mesh-parts.ts";
 
 // plan/mesh/port-checks plan/mesh/routes/mesh-port-checks
 export { type PortUser, sharedPortProblems } from "../../src/plan/mesh/routes/mesh-port-checks.ts";

@@ -1,11 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import {
-  gatewayRoute,
-  type IstioRoutes,
-  istioRoutes,
-  type MeshObject,
-  type RouteTable,
-} from "../../src/plan/mesh/routes/index.ts";
+import { gatewayRoutes, istioRoutes, type MeshObject, type RouteTable } from "../../src/plan/mesh/routes/index.ts";
 import { meshObjects } from "./mesh-objects.ts";
 
 export interface MeshRoutesArgs {
@@ -17,8 +11,8 @@ export interface MeshRoutesArgs {
   readonly edge?: readonly MeshObject[];
   /** Namespaces whose proxies can see the services' routes. @default the services' own */
   readonly visibleIn?: readonly string[];
-  /** Workloads of each service: its routes are created once its pods are ready. */
-  readonly workloads: ReadonlyMap<string, pulumi.Resource>;
+  /** Workloads of each service: its routes are created once their pods are ready. */
+  readonly workloads: ReadonlyMap<string, pulumi.Resource | readonly pulumi.Resource[]>;
 }
 
 /**
@@ -33,20 +27,16 @@ export class MeshRoutes extends pulumi.ComponentResource {
     const before: pulumi.Resource[] = [];
     for (const table of args.tables) {
       const pods = [args.workloads.get(table.service) ?? []].flat();
-      const { destinations, route } = routesOf(table, args);
-      const created = meshObjects(name, destinations, namespace, { parent: this });
+      const { destinations, route } = istioRoutes(table, args.visibleIn);
+      const isIstio = table.api === "istio";
+      // Routes of the ingress gateway always use Istio's API.
+      const isUsed = isIstio || (args.edge ?? []).length > 0;
+      const created = meshObjects(name, isUsed ? destinations : [], namespace, { parent: this });
       const dependsOn = [...created, ...pods];
       before.push(...dependsOn);
-      if (route !== undefined) meshObjects(name, [route], namespace, { parent: this, dependsOn });
+      meshObjects(name, isIstio ? [route ?? []].flat() : gatewayRoutes(table), namespace, { parent: this, dependsOn });
     }
     meshObjects(name, args.edge ?? [], namespace, { parent: this, dependsOn: before });
     this.registerOutputs({});
   }
-}
-
-/** Routes of the ingress gateway always use Istio's API, and refer to versions by subset. */
-function routesOf(table: RouteTable, { edge = [], visibleIn }: MeshRoutesArgs): IstioRoutes {
-  const routes = istioRoutes(table, visibleIn);
-  if (table.api === "istio") return routes;
-  return { destinations: edge.length === 0 ? [] : routes.destinations, route: gatewayRoute(table) };
 }

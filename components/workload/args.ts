@@ -173,8 +173,14 @@ export interface WorkloadArgs {
    * its objects. @default none
    */
   readonly versions?: Readonly<Record<string, VersionArgs>> | undefined;
-  /** Whether each version also has its own Service, as routes of the Gateway API need it. @default false */
+  /** Whether each version also has its own Service, for routes that have no subsets. @default false */
   readonly versionServices?: boolean;
+  /** The one version that the Service selects, once its pods are ready. It needs `versionServices`. @default all versions */
+  readonly selectedVersion?: string | undefined;
+  /** The versions that must be ready before the others start, so that those get no request before a route does. @default all */
+  readonly firstVersions?: readonly string[] | undefined;
+  /** Seconds after which the pods' mesh proxy closes an idle connection. @default 3600 */
+  readonly proxyIdleSeconds?: number | undefined;
   /** Whether its pods have a mesh proxy, which autoscaling must ignore. @default false */
   readonly besideProxy?: boolean;
   /** Whether an HTTPRoute routes to it: the Gateway API expects HTTP/2 as the protocol of gRPC, a mesh expects grpc. @default false */

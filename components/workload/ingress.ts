@@ -4,6 +4,7 @@ import { htpasswd } from "../../src/plan/services/index.ts";
 import {
   affinityAnnotations,
   basicAuthAnnotations,
+  canaryAnnotations,
   httpListener,
   httpsListener,
   ingressPath,
@@ -44,6 +45,16 @@ export interface ServiceIngressArgs extends Omit<IngressSettings, "basicAuth" | 
   readonly patterns?: boolean;
   /** Gateway of an HTTPRoute. */
   readonly gateway?: GatewayReference;
+  /** Services that share the requests of an HTTPRoute, instead of `serviceName`. @default none */
+  readonly backends?: readonly WeightedBackend[] | undefined;
+  /** A Service that takes a share of an Ingress' requests, by the annotations of ingress-nginx. @default none */
+  readonly canary?: WeightedBackend | undefined;
+}
+
+/** A Service with the same port as the main one, and its percentage of the requests. */
+export interface WeightedBackend {
+  readonly name: string;
+  readonly weight: number;
 }
 
 export interface GatewayReference {
@@ -94,19 +105,20 @@ export class ServiceIngress extends pulumi.ComponentResource {
       ...basicAuth,
       ...protocolAnnotations(args.protocol),
     }));
-    const spec = {
+    const specOf = (backend: pulumi.Input<string>) => ({
       ...(tls && { tls: [{ hosts: hostnames, secretName: tls.secretName ?? derive(serviceName, defaultSecret) }] }),
       rules: hostnames.map((host) => ({
         host,
         http: {
-          paths: [{ path, pathType, backend: { service: { name: serviceName, port: { number: args.port } } } }],
+          paths: [{ path, pathType, backend: { service: { name: backend, port: { number: args.port } } } }],
         },
       })),
-    };
+    });
     const create = (
       suffix: string,
       className: pulumi.Input<string> | undefined,
       more: pulumi.Input<Readonly<Record<string, pulumi.Input<string>>>>,
+      backend = serviceName,
     ): k8s.networking.v1.Ingress =>
       new k8s.networking.v1.Ingress(
         `${name}${suffix}-ingress`,
@@ -117,13 +129,18 @@ export class ServiceIngress extends pulumi.ComponentResource {
             labels,
             annotations: pulumi.all([common, more]).apply(([all, added]) => ({ ...all, ...added })),
           },
-          spec: { ...(className !== undefined && { ingressClassName: className }), ...spec },
+          spec: { ...(className !== undefined && { ingressClassName: className }), ...specOf(backend) },
         },
         { parent: this },
       );
     create("", args.className, issuerAnnotations(tls?.issuer));
     // Shares the certificate of the main Ingress, whose issuer renews it.
     if (args.nextClassName !== undefined) create(".next", args.nextClassName, {});
+    if (args.canary === undefined) return;
+    const { name: backend, weight } = args.canary;
+    create(".canary", args.className, canaryAnnotations(weight), backend);
+    if (args.nextClassName !== undefined)
+      create(".next.canary", args.nextClassName, canaryAnnotations(weight), backend);
   }
 
   private users(
@@ -168,7 +185,7 @@ export class ServiceIngress extends pulumi.ComponentResource {
           { type: "URLRewrite", urlRewrite: { path: { type: "ReplacePrefixMatch", replacePrefixMatch: rewritePath } } },
         ],
       }),
-      backendRefs: [{ name: serviceName, port: args.port }],
+      backendRefs: (args.backends ?? [{ name: serviceName }]).map((backend) => ({ ...backend, port: args.port })),
     };
     const metadata = {
       name: serviceName,

@@ -13,12 +13,16 @@ import {
 import type { IngressPorts } from "../../src/plan/catalog/index.ts";
 import { type ReachedService, servicePortOf } from "../../src/plan/services/index.ts";
 import { certificate } from "../platform/certificate.ts";
+import { nameAfter } from "../platform/derive.ts";
 import { Gateway } from "../platform/gateway.ts";
 import type { IngressController } from "../platform/ingress-controller.ts";
 import { type GatewayReference, ServiceIngress, type ServiceIngressArgs } from "./ingress.ts";
 
 /** Service settings for external requests. */
 interface IngressService extends ReachedService, SecuredPods {
+  /** The shares of its versions, and the resources that must be ready before they apply. @default its Service gets all requests */
+  readonly split?:
+    (Pick<ServiceIngressArgs, "backends" | "canary"> & { readonly after: readonly pulumi.Resource[] }) | undefined;
   readonly protocol?: ServiceIngressArgs["protocol"];
   readonly affinitySeconds?: number | undefined;
   readonly ingress?:
@@ -61,15 +65,18 @@ export class Ingresses extends pulumi.ComponentResource {
     const hosts = patternHosts(args.services);
     const gateway = routesOf(args.services).length > 0 ? this.gateway(name, args) : undefined;
     const certified = this.certificates(name, args);
-    for (const [service, { ingress, ...ports }] of Object.entries(args.services)) {
+    for (const [service, { ingress, split, ...ports }] of Object.entries(args.services)) {
       if (ingress === undefined) continue;
       const { tls } = ingress;
+      const namespace = args.elsewhere?.[service] ?? args.namespace;
       new ServiceIngress(
         service,
         {
           ...ingress,
           tls: tls && certified.has(service) ? { ...tls, issuer: undefined } : tls,
-          namespace: args.elsewhere?.[service] ?? args.namespace,
+          namespace: split === undefined ? namespace : nameAfter(namespace, split.after),
+          backends: split?.backends,
+          canary: split?.canary,
           port: servicePortOf(ports),
           protocol: ports.protocol,
           affinitySeconds: ports.affinitySeconds,

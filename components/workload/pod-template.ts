@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { drainFor, defaultDrainSeconds } from "../../src/plan/catalog/index.ts";
+import { defaultDrainSeconds, proxyAnnotations } from "../../src/plan/catalog/index.ts";
 import { type MergedPod, mergePod, type PodChanges } from "../../src/plan/objects/index.ts";
 import {
   planProbes,
@@ -45,8 +45,9 @@ export function podTemplate(
   args: WorkloadArgs,
 ): k8s.types.input.core.v1.PodTemplateSpec {
   const { gracePeriodSeconds: graceSeconds = podGraceSeconds, besideProxy = false } = args;
-  const drain = besideProxy && graceSeconds > defaultDrainSeconds ? drainFor(graceSeconds) : {};
-  const annotations = { ...drain, ...args.annotations, ...parts.files.annotations };
+  const drainSeconds = graceSeconds > defaultDrainSeconds ? graceSeconds : undefined;
+  const ofProxy = besideProxy ? proxyAnnotations(drainSeconds, args.proxyIdleSeconds) : {};
+  const annotations = { ...ofProxy, ...args.annotations, ...parts.files.annotations };
   const labels = { ...args.labels, ...podSelector(parts.serviceName, parts.version), ...serviceDefaults(args).labels };
   return {
     metadata: { labels, ...(Object.keys(annotations).length > 0 && { annotations }) },

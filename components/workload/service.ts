@@ -23,8 +23,7 @@ type ServicePort = k8s.types.input.core.v1.ServicePort;
 export function serviceArgs(serviceName: string, args: WorkloadArgs): ServiceArgs {
   const expose = hasOutsideService(args) ? undefined : args.expose;
   const { annotations, ...spec } = opened(args, expose);
-  const { headless = false } = args;
-  const isScraped = args.scrape ?? (serviceDefaults(args).scrape && servesHttp(args.protocol));
+  const { headless = false, selectedVersion } = args;
   return {
     metadata: {
       ...(annotations && { annotations }),
@@ -33,17 +32,23 @@ export function serviceArgs(serviceName: string, args: WorkloadArgs): ServiceArg
       labels: {
         app: serviceName,
         ...serviceDefaults(args).labels,
-        ...(isScraped && { apptype: args.type ?? "business" }),
+        ...(selectedVersion === undefined && scraped(args)),
       },
     },
     spec: {
       ...spec,
       ...(headless && { clusterIP: "None" }),
       ...affinity(args),
-      selector: { app: serviceName },
+      selector: podSelector(serviceName, selectedVersion),
       ports: withExposed([...servicePorts(args), ...(headless ? peerPorts(args) : [])], expose),
     },
   };
+}
+
+/** The label by which Prometheus finds a Service. */
+function scraped(args: WorkloadArgs): Record<string, string> {
+  const isScraped = args.scrape ?? (serviceDefaults(args).scrape && servesHttp(args.protocol));
+  return isScraped ? { apptype: args.type ?? "business" } : {};
 }
 
 /** The Service for clients outside the cluster: only the exposed ports, as a load balancer opens every port of its Service. */
@@ -59,7 +64,7 @@ export function outsideServiceArgs(serviceName: string, args: WorkloadArgs, expo
     spec: {
       ...spec,
       ...affinity(args),
-      selector: { app: serviceName },
+      selector: podSelector(serviceName, args.selectedVersion),
       ports: withExposed(servicePorts(args, expose.port).slice(0, 1), expose),
     },
   };
@@ -93,12 +98,18 @@ function affinity({ affinitySeconds }: WorkloadArgs): k8s.types.input.core.v1.Se
   return { sessionAffinity: "ClientIP", sessionAffinityConfig: { clientIP: { timeoutSeconds: affinitySeconds } } };
 }
 
-/** The Service of one version: only for routes, and not scraped, so that no pod is scraped twice. */
+/** The Service of one version, for routes. It is scraped instead of the main Service if that does not select all pods. */
 export function versionServiceArgs(serviceName: string, version: string, args: WorkloadArgs): ServiceArgs {
   const selector = podSelector(serviceName, version);
+  const forPrometheus = args.selectedVersion === undefined ? {} : { ...serviceDefaults(args).labels, ...scraped(args) };
+  const ports = withExposed(servicePorts(args), hasOutsideService(args) ? undefined : args.expose);
   return {
-    metadata: { name: versionedName(serviceName, version), namespace: args.namespace, labels: selector },
-    spec: { type: "ClusterIP", selector, ports: servicePorts(args) },
+    metadata: {
+      name: versionedName(serviceName, version),
+      namespace: args.namespace,
+      labels: { ...selector, ...forPrometheus },
+    },
+    spec: { type: "ClusterIP", selector, ports },
   };
 }
 

@@ -8,6 +8,7 @@ import {
   portsOf,
   slugOf,
   versionedName,
+  type VersionedWorkload,
   workloadNames,
   workloadsOf,
 } from "../../src/plan/services/index.ts";
@@ -37,10 +38,12 @@ export class Workload extends pulumi.ComponentResource {
   /** Spec of its pods, for `VolumeBackup`; with versions, of the first. */
   readonly podSpec: k8s.types.input.core.v1.PodSpec;
   readonly #service: k8s.core.v1.Service | undefined;
+  readonly #versions = new Map<string, readonly pulumi.Resource[]>();
 
   constructor(name: string, args: WorkloadArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:workload:Workload", name, {}, opts);
     const parent = { parent: this };
+    const after = (dependsOn: pulumi.Resource[]) => (dependsOn.length === 0 ? parent : { ...parent, dependsOn });
     const serviceName = args.serviceName ?? name;
     const names = workloadNames(serviceName);
     this.pods = { app: serviceName, ports: portsOf(args), peers: hasPeers(args), apiServer: needsToken(args) };
@@ -57,7 +60,7 @@ export class Workload extends pulumi.ComponentResource {
     if (named) new k8s.core.v1.Service(`${name}-peers`, peersArgs(names.peers, serviceName, args), parent);
     const governingService = named ? names.peers : serviceName;
     const common = { serviceName, account, files, claimed, governingService };
-    const workloads = workloadsOf(args).map(({ version, settings }) => {
+    const create = ({ version, settings }: VersionedWorkload<WorkloadArgs>, dependsOn: pulumi.Resource[]) => {
       const own = withVersion({ ...settings, pod: args.pod, container: args.container }, version);
       const plan = planWorkload(own, args.hosts, args.scaledBy?.[versionedName(serviceName, version)]);
       const workloadName = version === undefined ? name : `${name}-${slugOf(version)}`;
@@ -70,30 +73,57 @@ export class Workload extends pulumi.ComponentResource {
         { ...common, name: workloadName, version, template, isProbed },
         plan,
         own,
-        parent,
+        after(dependsOn),
       );
       const scale = () => createScaling(workloadName, controller, plan, { ...own, serviceName, version }, parent);
-      return { controller, template, scale };
-    });
+      return { version, controller, template, scale };
+    };
+    // A Service selects a version once that is ready, and other versions start once it no longer selects them.
+    const all = workloadsOf(args);
+    const isFirst = ({ version = "" }: VersionedWorkload<WorkloadArgs>) =>
+      args.firstVersions?.includes(version) ?? true;
+    const first = all.filter(isFirst).map((workload) => create(workload, []));
+    const started = first.map(({ controller }) => controller);
+    const selecting = after(args.selectedVersion === undefined ? [] : started);
+    const services: k8s.core.v1.Service[] = [];
+    if (portsOf(args).length > 0)
+      services.push(new k8s.core.v1.Service(`${name}-service`, serviceArgs(serviceName, args), selecting));
+    if (args.expose !== undefined && hasOutsideService(args))
+      services.push(
+        new k8s.core.v1.Service(`${name}-outside`, outsideServiceArgs(serviceName, args, args.expose), selecting),
+      );
+    const workloads = all.map(
+      (workload) =>
+        first.find(({ version }) => version === workload.version) ?? create(workload, [...started, ...services]),
+    );
+    this.#service = services[0];
     this.podSpec = workloads[0]?.template.spec as k8s.types.input.core.v1.PodSpec;
     this.controllers = workloads.map(({ controller }) => controller);
-    if (portsOf(args).length > 0)
-      this.#service = new k8s.core.v1.Service(`${name}-service`, serviceArgs(serviceName, args), parent);
-    if (args.expose !== undefined && hasOutsideService(args))
-      new k8s.core.v1.Service(`${name}-outside`, outsideServiceArgs(serviceName, args, args.expose), parent);
-    if (args.versionServices ?? false)
-      for (const version of Object.keys(args.versions ?? {}))
-        new k8s.core.v1.Service(
-          `${name}-${slugOf(version)}-service`,
-          versionServiceArgs(serviceName, version, args),
-          parent,
-        );
+    for (const { version, controller } of workloads) {
+      if (version === undefined) continue;
+      const own =
+        args.versionServices === true
+          ? [
+              new k8s.core.v1.Service(
+                `${name}-${slugOf(version)}-service`,
+                versionServiceArgs(serviceName, version, args),
+                parent,
+              ),
+            ]
+          : [];
+      this.#versions.set(version, [controller, ...own]);
+    }
     for (const { scale } of workloads) scale();
     this.registerOutputs({});
   }
 
+  /** What a route to these versions must wait for. Other versions do not delay it, so that it can leave one that fails. */
+  resourcesOf(versions: readonly string[]): pulumi.Resource[] {
+    return [...new Set(versions)].flatMap((version) => this.#versions.get(version) ?? []);
+  }
+
   /**
-   * The Service of all versions' pods; inside the cluster its name is `serviceName`.
+   * The main Service; inside the cluster its name is `serviceName`.
    *
    * @throws ResourceError for a workload without a port, which has no Service
    */

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { type Skipped, trustedRepositories, withoutRefused, withoutUnavailable } from "../plan/features/index.ts";
 import { type ImageCatalog, imageName } from "../plan/images/index.ts";
 import { kialiSecret, plainClientWarnings } from "../plan/mesh/index.ts";
-import { withKnownPorts } from "../plan/mesh/routes/index.ts";
+import { withKnownPorts, withVersionServices } from "../plan/mesh/routes/index.ts";
 import { isMeshed, presentParts, receivesOtlp } from "../plan/catalog/index.ts";
 import { type DetectedCluster, scrapeJobs, withDetected } from "../plan/monitoring/scrape/index.ts";
 import { monitoringSecrets, withPageImage } from "../plan/monitoring/index.ts";
@@ -293,7 +293,7 @@ function withDefaults(
       owner,
       policy,
       charts: { ...all.charts, ...loadBalancerCharts(all.loadBalancer, controlPlane), ...acmeCharts(all, catalog) },
-      services: isMeshed(mesh) ? withKnownPorts(all.services) : all.services,
+      services: isMeshed(mesh) ? withVersionServices(withKnownPorts(all.services), all.ingress) : all.services,
       images: { ...images, catalog, digests: digestsOf(images, controlPlane) },
       storage: { ...storage, provisioner: provisionerOf(storage, controlPlane), retain: storage.retain ?? !local },
       mesh: {

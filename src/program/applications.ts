@@ -26,6 +26,7 @@ import { createBackups } from "./backups.ts";
 import type { StackContext } from "./context.ts";
 import { acceptsMetrics } from "./monitoring/traces.ts";
 import type { Platform } from "./platform.ts";
+import { ingressSplit, trafficArgs } from "./service-traffic.ts";
 
 type Service = StackContext["config"]["services"][string];
 
@@ -40,7 +41,7 @@ export function createApplications(
   controller: IngressController | undefined,
 ): ReadonlyMap<string, Workload> {
   const workloads = createServices(context, platform);
-  createIngress(context, platform, controller);
+  createIngress({ context, platform, workloads }, controller);
   const others = Object.entries(context.config.jobs).filter(([, { before }]) => before.length === 0);
   createJobs("jobs", Object.fromEntries(others), { context, platform, workloads });
   createBackups(context, platform, workloads);
@@ -159,7 +160,7 @@ function createService(
       image: images.of(service.image),
       pod: withImages(service.pod, images.of),
       versions: service.versions && versionsOf(service.versions, images),
-      versionServices: service.route?.api === "gateway",
+      ...trafficArgs(service, config),
       besideProxy: isMeshed(config.mesh) && isMember(service),
       hostname: service.ingress && requestedHostname(service.ingress),
       throughGateway: service.ingress?.api === "HTTPRoute" && config.ingress.controller !== "istio",
@@ -187,11 +188,8 @@ function versionsOf(versions: Versions, images: StackContext["images"]): Record<
   }));
 }
 
-function createIngress(
-  { config, provider }: StackContext,
-  platform: Platform,
-  controller: IngressController | undefined,
-): void {
+function createIngress({ context, platform, workloads }: Context, controller: IngressController | undefined): void {
+  const { config, provider } = context;
   const { ingress, services } = config;
   // The mesh's gateway uses the mesh's own routes, which are created with the service's other routes.
   if (ingress.controller === "istio") return;
@@ -202,7 +200,10 @@ function createIngress(
         ...ingress,
         namespace: platform.nameOf("apps"),
         elsewhere: elsewhere(services, platform),
-        services,
+        services: mapValues(services, (service, name) => ({
+          ...service,
+          split: ingressSplit(name, config, workloads),
+        })),
         controller,
       },
       { provider },

@@ -21,7 +21,7 @@ import { awaitedCluster } from "./known-value.ts";
 /**
  * Evaluates the next step of each canary. Only in `up`, with both engines, as a preview changes nothing and a render has no cluster.
  *
- * @throws with the metrics if a step fails: to be called before the routes are created
+ * @throws with the metrics if a step fails: to be called before the services and their routes are created
  */
 export async function analyzeCanaries(context: StackContext): Promise<void> {
   const { config, access } = context;

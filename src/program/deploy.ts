@@ -4,6 +4,7 @@ import { isPartial } from "../config/runner.ts";
 import { addLineNumbers } from "../config/stack-lines.ts";
 import { describeFailure } from "../system/errors.ts";
 import { createApplications } from "./applications.ts";
+import { analyzeCanaries } from "./canary.ts";
 import { loadWithRecord } from "./cluster/cluster-record.ts";
 import { withDetectedCluster } from "./cluster/detect-cluster.ts";
 import { checkBuildContexts, openStack, prepareBuildContexts, type StackContext } from "./context.ts";
@@ -91,12 +92,13 @@ async function createObjects(context: StackContext): Promise<Platform> {
   const traffic = createTraffic(context, await createMesh(context, createPlatform(context)));
   const platform = createManifestObjects(context, traffic.platform);
   const controller = createIngressController(context, platform);
+  // A rejected step ends the program, before a Service, an Ingress or a route gives the new version more requests.
+  await analyzeCanaries(context);
   const workloads = createApplications(context, platform, controller);
   await createRegistry(context, platform);
   createMonitoring(context, platform, controller);
   createUi(context, platform);
   createEtcdJobs(context, platform);
-  // Last, as a rejected canary step ends the program.
-  await traffic.createRoutes(workloads);
+  traffic.createRoutes(workloads);
   return platform;
 }

@@ -3,10 +3,11 @@ import { MeshPolicies } from "../../components/mesh/mesh-policies.ts";
 import { MeshRoutes } from "../../components/mesh/mesh-routes.ts";
 import { excludeFromMesh, bypassProxy } from "../../components/mesh/outside-mesh.ts";
 import { meshObjects } from "../../components/mesh/mesh-objects.ts";
+import type { Workload } from "../../components/workload/workload.ts";
+import { routedVersions } from "../plan/mesh/routes/index.ts";
 import { hasProxy, planTraffic, tracePorts, type TrafficPlan } from "../plan/mesh/index.ts";
 import { isMeshed } from "../plan/catalog/index.ts";
 import { generatorName } from "../plan/platform/index.ts";
-import { analyzeCanaries } from "./canary.ts";
 import type { StackContext } from "./context.ts";
 import type { Platform } from "./platform.ts";
 
@@ -15,7 +16,7 @@ export interface Traffic {
   /** The platform, whose namespace of services also waits for these policies. */
   readonly platform: Platform;
   /** Creates the routes, once their target pods exist. */
-  readonly createRoutes: (workloads: ReadonlyMap<string, pulumi.Resource>) => Promise<void>;
+  readonly createRoutes: (workloads: ReadonlyMap<string, Workload>) => void;
 }
 
 /** Disables sidecar injection for pods in the services' namespace that are not part of the mesh. */
@@ -32,7 +33,7 @@ export function meshExclusions({ config, connections }: StackContext): pulumi.Re
 /** Creates the stack's traffic policies, if it has a mesh. */
 export function createTraffic(context: StackContext, platform: Platform): Traffic {
   const plan = planTraffic(context.connections, context.config);
-  if (plan === undefined) return { platform, createRoutes: () => Promise.resolve() };
+  if (plan === undefined) return { platform, createRoutes: () => undefined };
   const { provider } = context;
   const before =
     plan.egress.length === 0 ? [] : meshObjects("mesh-egress", plan.egress, platform.nameOf("mesh"), { provider });
@@ -53,15 +54,17 @@ export function createTraffic(context: StackContext, platform: Platform): Traffi
   };
 }
 
-async function createRoutes(
+function createRoutes(
   context: StackContext,
   platform: Platform,
   { tables, edge, tokens, visibleIn }: TrafficPlan,
-  workloads: ReadonlyMap<string, pulumi.Resource>,
-): Promise<void> {
+  all: ReadonlyMap<string, Workload>,
+): void {
   const { provider } = context;
-  await analyzeCanaries(context);
   const namespace = platform.nameOf("apps");
+  const workloads = new Map<string, pulumi.Resource | readonly pulumi.Resource[]>(all);
+  for (const table of tables.filter(({ subsets }) => subsets.length > 0))
+    workloads.set(table.service, all.get(table.service)?.resourcesOf(routedVersions(table)) ?? []);
   new MeshRoutes("mesh-routes", { namespace, tables, edge, visibleIn, workloads }, { provider });
   if (tokens.length > 0) meshObjects("edge-tokens", tokens, platform.nameOf("ingress"), { provider });
 }

@@ -8,7 +8,7 @@ const sectionsOf = (services: object, mode = "install") =>
 it("rejects an HTTP route for a database", () => {
   const services = { db: { image: "redis:8", route: { timeoutMillis: 500 } } };
   expect(() => parseConfig(sectionsOf(services))).toThrow(
-    'quorum:services.db.protocol is "tcp", but route is only supported with http, http2 and grpc',
+    'quorum:services.db.protocol is "tcp", but route.timeoutMillis is only supported with http, http2 and grpc',
   );
 });
 

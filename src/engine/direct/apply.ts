@@ -100,7 +100,7 @@ export async function applyPlan(
       .filter((change) => change !== undefined && change.action !== "same");
     if (work.length > 0 && waves.length > 1)
       verboseOnly(log)(`wave ${index + 1} of ${waves.length}: ${count(work.length, "object")}`);
-    await applyWave(work as ObjectChange[], settings);
+    await applyWave([...(work as ObjectChange[]), ...newServices(wave, waves[index + 1], changes)], settings);
     for (const { object } of work as ObjectChange[]) if (runsPods(object)) reportUnready(object, "running", "starting");
     const later = waves
       .slice(index + 1)
@@ -116,6 +116,24 @@ export async function applyPlan(
     .map(({ entry }) => entry);
   const now = unionOf(kept, rememberEnded(waves, plan.changes, true));
   await recordInventory(kubectl, home, unionOf(plan.remembered, now), outputs);
+}
+
+/**
+ * New Services of the next wave that select one version of this wave's pods. Only the change of such a selector must wait until those are
+ * ready, and other pods of this wave may need the name to become ready.
+ */
+function newServices(
+  wave: Wave,
+  next: Wave | undefined,
+  changes: ReadonlyMap<DesiredObject, ObjectChange>,
+): ObjectChange[] {
+  const versions = new Set(
+    wave.gates.flatMap(({ object, urn }) => (object.metadata.labels?.["version"] === undefined ? [] : urn)),
+  );
+  return (next?.objects ?? [])
+    .filter(({ object, dependencies }) => object.kind === "Service" && dependencies.some((urn) => versions.has(urn)))
+    .flatMap((desired) => changes.get(desired) ?? [])
+    .filter(({ action }) => action === "create");
 }
 
 export async function recordInventory(

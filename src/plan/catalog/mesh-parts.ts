@@ -68,9 +68,20 @@ export function hasEgressGateway(
 /** Default seconds after the shutdown signal until a proxy closes its open connections. */
 export const defaultDrainSeconds = 45;
 
-/** Makes a pod's proxy keep WebSockets and streams open for the pod's whole termination grace period. */
-export function drainFor(graceSeconds: number): Record<string, string> {
-  return { "proxy.istio.io/config": JSON.stringify({ drainDuration: `${graceSeconds}s` }) };
+/** Default seconds after which a proxy closes an idle connection. */
+export const defaultIdleSeconds = 3600;
+
+/**
+ * Makes a pod's proxy keep WebSockets and streams open for the pod's whole termination grace period.
+ *
+ * @param idleSeconds how long it keeps idle connections: a DestinationRule sets that only for the clients' proxies
+ */
+export function proxyAnnotations(graceSeconds: number | undefined, idleSeconds?: number): Record<string, string> {
+  const config = {
+    ...(graceSeconds !== undefined && { drainDuration: `${graceSeconds}s` }),
+    ...(idleSeconds !== undefined && { proxyMetadata: { ISTIO_META_IDLE_TIMEOUT: `${idleSeconds}s` } }),
+  };
+  return Object.keys(config).length === 0 ? {} : { "proxy.istio.io/config": JSON.stringify(config) };
 }
 
 /** Labels of a namespace whose pods get a proxy, or of a single pod that gets one. */

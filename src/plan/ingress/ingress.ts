@@ -135,6 +135,11 @@ export function affinityAnnotations(service: string, seconds: number | undefined
   };
 }
 
+/** Annotations of a second Ingress for the same hostnames and paths, which takes this percentage of their requests. */
+export function canaryAnnotations(percent: number): Record<string, string> {
+  return { [`${nginx}/canary`]: "true", [`${nginx}/canary-weight`]: String(percent) };
+}
+
 /** Annotation that makes cert-manager issue the certificate. @see https://cert-manager.io/docs/usage/ingress/ */
 export function issuerAnnotations<Text = string>(issuer: Text | undefined): Record<string, Text> {
   return issuer === undefined ? {} : { "cert-manager.io/cluster-issuer": issuer };

@@ -4,7 +4,14 @@ import { type ClusterDomainParts, serviceHost } from "../calls/index.ts";
 import { softSpread } from "../objects/index.ts";
 import { planResources } from "../services/index.ts";
 import { connectRetries } from "./routes/index.ts";
-import { cniAgent, drainFor, egressGateway, gatewaySelector, ingressGateway, meshPorts } from "../catalog/index.ts";
+import {
+  cniAgent,
+  egressGateway,
+  gatewaySelector,
+  ingressGateway,
+  meshPorts,
+  proxyAnnotations,
+} from "../catalog/index.ts";
 import { keptProxySeries } from "./proxy-series.ts";
 
 /** Settings that determine the values of Istio's charts. */
@@ -243,7 +250,7 @@ function gatewayPods(
     // On shutdown, the agent would stop the proxy after 5 seconds, even with requests in flight; this makes it wait for
     // the last connection.
     env: { EXIT_ON_ZERO_ACTIVE_CONNECTIONS: "true", MINIMUM_DRAIN_DURATION: "10s" },
-    podAnnotations: drainFor(gracePeriodSeconds),
+    podAnnotations: proxyAnnotations(gracePeriodSeconds),
     name,
     replicaCount: replicas,
     autoscaling: { enabled: false },

@@ -4,7 +4,9 @@ import { type ClusteredService, peerPortsOf, portsOf, versionedName, workloadNam
 import {
   type ExternalHost,
   externalHostName,
+  inboundProtocol,
   type MeshObject,
+  meshPortsOf,
   networking,
   outboundEntry,
   type TrafficService,
@@ -12,10 +14,7 @@ import {
 import { hasProxy, type MembershipInputs } from "./members.ts";
 import { meshPorts } from "../catalog/index.ts";
 
-interface ProxiedService extends TrafficService, ClusteredService {
-  readonly headless?: boolean;
-  readonly scrapeAt?: { readonly port?: number | undefined } | undefined;
-}
+type ProxiedService = TrafficService & ClusteredService;
 
 /** Settings that determine which hosts each proxy knows. */
 export interface SidecarInputs extends MembershipInputs {
@@ -87,17 +86,16 @@ function listeners({ app, kind }: Peer, { services }: SidecarInputs): object[] {
     port: { number, name, protocol },
     defaultEndpoint,
   });
-  const { protocol = "http", scrapeAt } = own;
-  // UDP bypasses the proxies.
-  const [main, ...others] = portsOf(own).filter((port) => port.protocol === "TCP");
+  const peers = peerPortsOf(own).map(({ name, port }) => ({ name, port, targetPort: port, protocol: "tcp" as const }));
+  const ports = [...meshPortsOf(own).slice(0, portsOf(own).length), ...peers];
   return [
-    ...(main === undefined
-      ? []
-      : [listener(`${protocol}-service`, main.port, protocol.toUpperCase(), `0.0.0.0:${main.port}`)]),
-    ...[...others, ...peerPortsOf(own)].map(({ name, port }) => {
-      // Prometheus is authorized by the path that it requests, which a proxy only sees with HTTP.
-      const protocols = port === scrapeAt?.port ? "http" : "tcp";
-      return listener(`${protocols}-${name}`, port, protocols.toUpperCase(), `0.0.0.0:${port}`);
+    ...ports.flatMap((item, index) => {
+      const protocol = index === 0 ? item.protocol : inboundProtocol(item, own);
+      const name = `${protocol}-${index === 0 ? "service" : item.name}`;
+      // UDP bypasses the proxies.
+      return protocol === "udp"
+        ? []
+        : listener(name, item.targetPort, protocol.toUpperCase(), `0.0.0.0:${item.targetPort}`);
     }),
     listener("http-series", meshPorts.secureStats, "HTTP", `127.0.0.1:${meshPorts.proxyStats}`),
   ];
@@ -143,7 +141,8 @@ function hostsOf(connection: Connection, inputs: SidecarInputs): string[] {
 /** All Services that select a service's pods. */
 function servicesOf(name: string, { services }: SidecarInputs): string[] {
   const service = services[name];
-  const ofVersions = service?.route?.api === "gateway" ? Object.keys(service.versions ?? {}) : [];
+  const hasOwn = service?.versionServices === true || service?.route?.api === "gateway";
+  const ofVersions = hasOwn ? Object.keys(service.versions ?? {}) : [];
   const peers = service?.kind === "StatefulSet" && !(service.headless ?? false) ? [workloadNames(name).peers] : [];
   return [name, ...peers, ...ofVersions.map((version) => versionedName(name, version))];
 }

@@ -35,7 +35,7 @@ export { planSpread, type PodHost, podHosts, type Spreading } from "./spread.ts"
 export { planTermination } from "./termination.ts";
 export { podTolerations, type TolerationSettings } from "./tolerations.ts";
 export { userOf } from "./user.ts";
-export { podSelector, slugOf, versionedName, type VersionSettings, workloadsOf } from "./versions.ts";
+export { podSelector, slugOf, versionedName, type VersionedWorkload, type VersionSettings, workloadsOf } from "./versions.ts";
 export { workloadProblems } from "./workload-checks.ts";
 export {
   type OtherAutoscaler,

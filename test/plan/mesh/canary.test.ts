@@ -176,7 +176,7 @@ describe("metrics", () => {
       'sum(increase(application_api{namespace="apps", service="svcb", version!="", version="v0.2", response=~"5.."}[5m]))',
     );
     expect(metricQueries(canary, "apps", "istio", "old").requests).toBe(
-      'sum(increase(istio_requests_total{reporter="destination", destination_service_namespace="apps", destination_service_name="svcb", destination_version!="v0.2"}[5m]))',
+      'sum(increase(istio_requests_total{reporter="destination", destination_workload_namespace="apps", destination_app="svcb", destination_version!="v0.2"}[5m]))',
     );
   });
 });

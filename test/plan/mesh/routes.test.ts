@@ -101,7 +101,7 @@ describe("planRoutes", () => {
     });
     expect(destinations[0]?.spec["trafficPolicy"]).toEqual({
       connectionPool: {
-        tcp: { maxConnections: 10, connectTimeout: "250ms" },
+        tcp: { maxConnections: 10, connectTimeout: "250ms", idleTimeout: "60s" },
         http: {
           http1MaxPendingRequests: 5,
           http2MaxRequests: 20,

@@ -71,10 +71,12 @@ describe("traffic settings that are accepted but do not work as written", () => 
       ],
     ],
     [
-      "no warning for a pattern if another controller rewrites",
+      "a pattern for the requests of a controller outside the mesh",
       { ...regex, ...moved },
       { ingress: { controller: "traefik" } },
-      [],
+      [
+        `${key}.route sets matches, without effect for the clients of ${key}.ingress, which have no proxy; set quorum:ingress.controller: istio`,
+      ],
     ],
     ["no warning for a pattern if paths are not rewritten", regex, { ingress: { controller: "istio" } }, []],
     [

@@ -43,8 +43,12 @@ export function analyzedCanaries(services: Readonly<Record<string, TrafficServic
 interface LiveRoute {
   readonly spec?: {
     readonly http?: readonly {
+      readonly name?: string;
       readonly match?: unknown;
-      readonly route?: readonly { readonly destination?: { readonly subset?: string }; readonly weight?: number }[];
+      readonly route?: readonly {
+        readonly destination?: { readonly host?: string; readonly subset?: string };
+        readonly weight?: number;
+      }[];
     }[];
     readonly rules?: readonly {
       readonly matches?: unknown;
@@ -59,14 +63,18 @@ interface LiveRoute {
  * @param live the route in the cluster; undefined: it does not exist yet
  */
 export function livePercent({ service, settings }: Canary, live: LiveRoute | undefined): number {
-  const istio = live?.spec?.http?.find(({ match }) => match === undefined)?.route;
+  const istio = live?.spec?.http?.find(({ name, match }) => name === "default" || match === undefined)?.route;
+  const ownService = versionedName(service, settings.to);
   if (istio !== undefined) {
-    const mine = istio.find(({ destination }) => destination?.subset === slugOf(settings.to));
+    const mine = istio.find(
+      ({ destination: { host = "", subset } = {} }) =>
+        subset === slugOf(settings.to) || host.startsWith(`${ownService}.`),
+    );
     // A single destination gets all requests, and has no weight.
     return mine === undefined ? 0 : (mine.weight ?? 100);
   }
   const backends = live?.spec?.rules?.find(({ matches }) => !isNarrow(matches))?.backendRefs ?? [];
-  const mine = backends.find(({ name }) => name === versionedName(service, settings.to));
+  const mine = backends.find(({ name }) => name === ownService);
   return mine === undefined ? 0 : (mine.weight ?? 100);
 }
 
@@ -106,7 +114,8 @@ export function metricQueries(
   const window = `[${settings.windowMinutes}m]`;
   const compare = which === "new" ? "=" : "!=";
   if (source === "istio") {
-    const labels = `reporter="destination", destination_service_namespace="${namespace}", destination_service_name="${service}", destination_version${compare}"${settings.to}"`;
+    // The name of the Service would be that of a version, if each has its own.
+    const labels = `reporter="destination", destination_workload_namespace="${namespace}", destination_app="${service}", destination_version${compare}"${settings.to}"`;
     return {
       requests: `sum(increase(istio_requests_total{${labels}}${window}))`,
       errors: `sum(increase(istio_requests_total{${labels}, response_code=~"5.."}${window}) or increase(istio_requests_total{${labels}, grpc_response_status=~"${grpcFailures.join("|")}"}${window}))`,

@@ -2,7 +2,8 @@ import { oneProblem, present, type Problem, problemAt } from "../../util/index.t
 import { versionedName } from "../../services/index.ts";
 import type { Mapping } from "../../objects/index.ts";
 import { gatewayApi, type MeshObject, seconds } from "./mesh-object.ts";
-import type { Match, RouteTable, Rule } from "./routes.ts";
+import { mayCarryRequests } from "./mesh-ports.ts";
+import { type Match, routedPorts, type RouteTable, type Rule } from "./routes.ts";
 import type { MatchSettings, RouteSettings, TextMatch } from "./traffic-settings.ts";
 
 /** Name of the route for requests inside the mesh; the dot avoids a conflict with the route of the service's ingress. */
@@ -29,6 +30,16 @@ export function gatewayRoute(table: RouteTable): MeshObject {
       rules: table.rules.map((rule) => ruleOf(table, rule)),
     },
   };
+}
+
+/** An HTTPRoute for each port that can carry requests, as a route's backends have a fixed port. */
+export function gatewayRoutes(table: RouteTable): MeshObject[] {
+  return routedPorts(table)
+    .filter(mayCarryRequests)
+    .map(({ port }, index) => {
+      const route = gatewayRoute({ ...table, port });
+      return index === 0 ? route : { ...route, name: `${route.name}-${port}` };
+    });
 }
 
 function ruleOf({ service, port }: RouteTable, { match, shares, mirror, timeoutMillis }: Rule): Mapping {

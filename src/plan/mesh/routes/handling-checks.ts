@@ -1,5 +1,21 @@
-import { oneProblem, type Problem, problemAt } from "../../util/index.ts";
-import type { Handling, RetrySettings, TextMatch } from "./traffic-settings.ts";
+import { oneProblem, present, type Problem, problemAt } from "../../util/index.ts";
+import type { Handling, RetrySettings, RouteSettings, TextMatch } from "./traffic-settings.ts";
+
+/** The keys that a route sets, except its `api`. */
+export function routeKeys({ matches = [], connections = {}, ...others }: Partial<RouteSettings>): string[] {
+  return [
+    ...(matches.length === 0 ? [] : ["matches"]),
+    ...Object.keys(present({ ...others, api: undefined })),
+    ...Object.keys(present(connections)).map((name) => `connections.${name}`),
+  ];
+}
+
+/** Those of them that apply to requests, and so need a proxy that parses the protocol. */
+export function requestKeys(route: Partial<RouteSettings>): string[] {
+  return routeKeys(route).filter(
+    (name) => !/^(outliers|locality|connections\.(max|pending|connectMillis|idleSeconds))$/.test(name),
+  );
+}
 
 /** Exactly one kind of string match must be set. */
 export function textMatchProblems(at: string, match: TextMatch): Problem[] {

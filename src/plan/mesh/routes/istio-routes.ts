@@ -2,7 +2,8 @@ import { versionedName } from "../../services/index.ts";
 import type { Mapping } from "../../objects/index.ts";
 import { present } from "../../util/index.ts";
 import { type MeshObject, networking, seconds } from "./mesh-object.ts";
-import { type Affinity, hasRules, type Policy, type RouteTable, type Rule } from "./routes.ts";
+import { mayBeOpaque, mayCarryRequests } from "./mesh-ports.ts";
+import { type Affinity, hasRules, type Policy, routedPorts, type RouteTable, type Rule } from "./routes.ts";
 import type { ConnectionLimits, Locality, OutlierSettings, RetrySettings, TextMatch } from "./traffic-settings.ts";
 
 /** The objects of a route table, in the order in which they must exist. */
@@ -35,8 +36,8 @@ export const connectRetries = { attempts: 2, retryOn: "connect-failure,refused-s
  * @see https://istio.io/latest/docs/ops/best-practices/traffic-management/#split-virtual-services
  */
 export function istioRoutes(table: RouteTable, visibleIn: readonly string[] = ["."]): IstioRoutes {
-  const { annotations, service, host, subsets, policy } = table;
-  const exportTo = [...visibleIn];
+  const { annotations, service, host, subsets, policy, peersHost, clientNamespaces = [] } = table;
+  const exportTo = [...new Set([...visibleIn, ...clientNamespaces])];
   const rule = (name: string, spec: Mapping): MeshObject => ({
     apiVersion: networking,
     kind: "DestinationRule",
@@ -44,24 +45,52 @@ export function istioRoutes(table: RouteTable, visibleIn: readonly string[] = ["
     app: service,
     spec: { host, exportTo, ...spec },
   });
+  const treated = policy && { trafficPolicy: trafficPolicy(policy) };
+  const pool = policy?.connections && { trafficPolicy: { connectionPool: connectionPool(policy.connections) } };
+  const routes = hasRules(table) ? routesByPort(table) : {};
   return {
     destinations: [
-      ...(policy === undefined ? [] : [rule(service, { trafficPolicy: trafficPolicy(policy) })]),
-      ...subsets.map(({ name, version }) =>
-        rule(versionedName(service, version), { subsets: [{ name, labels: { version } }] }),
-      ),
+      ...(treated === undefined ? [] : [rule(service, treated)]),
+      ...(pool === undefined || peersHost === undefined
+        ? []
+        : [rule(`${service}.peers`, { host: peersHost, ...pool })]),
+      ...subsets.flatMap(({ name, version, host: own }) => {
+        const object = versionedName(service, version);
+        if (own === undefined) return rule(object, { subsets: [{ name, labels: { version } }] });
+        // It has another name than the subset's rule, which must stay as it is while an older route refers to it.
+        return treated === undefined ? [] : rule(`${object}.service`, { host: own, ...treated });
+      }),
     ],
-    route: hasRules(table)
-      ? {
-          apiVersion: networking,
-          kind: "VirtualService",
-          name: service,
-          app: service,
-          ...(annotations && { annotations }),
-          spec: { hosts: [host], exportTo, http: table.rules.map((item) => httpRule(table, item)) },
-        }
-      : undefined,
+    route:
+      Object.keys(routes).length === 0
+        ? undefined
+        : {
+            apiVersion: networking,
+            kind: "VirtualService",
+            name: service,
+            app: service,
+            ...(annotations && { annotations }),
+            spec: { hosts: [host], exportTo, ...routes },
+          },
   };
+}
+
+/** A rule without a port would match every port of the Service, so each port gets its own, which leads to that same port. */
+function routesByPort(table: RouteTable): Mapping {
+  const ports = routedPorts(table);
+  const http = ports.filter(mayCarryRequests).flatMap(({ port }, index) =>
+    table.rules.map((rule) => {
+      if (ports.length === 1) return httpRule({ ...table, port }, rule);
+      const match = (rule.match === undefined ? [{}] : matchesOf(rule)).map((item) => ({ ...item, port }));
+      return httpRule({ ...table, port }, { ...rule, name: index === 0 ? rule.name : `${rule.name}-${port}` }, match);
+    }),
+  );
+  // Connections have no headers to match, so only the weights of the last rule apply to them.
+  const weighted = table.subsets.length === 0 ? [] : table.rules.slice(-1);
+  const tcp = ports
+    .filter(mayBeOpaque)
+    .flatMap(({ port }) => weighted.map((rule) => ({ match: [{ port }], route: routeOf({ ...table, port }, rule) })));
+  return { ...(http.length > 0 && { http }), ...(tcp.length > 0 && { tcp }) };
 }
 
 /** One rule in the form of a VirtualService. */
@@ -89,8 +118,9 @@ function routeOf(table: RouteTable, { shares }: Rule): Mapping[] {
 }
 
 function destination({ host, port, subsets }: RouteTable, version?: string): Mapping {
-  const subset = subsets.find((item) => item.version === version)?.name;
-  return { host, ...(subset !== undefined && { subset }), port: { number: port } };
+  const subset = subsets.find((item) => item.version === version);
+  if (subset?.host !== undefined) return { host: subset.host, port: { number: port } };
+  return { host, ...(subset !== undefined && { subset: subset.name }), port: { number: port } };
 }
 
 /** The conditions of a rule: with several methods one alternative for each. */
@@ -145,7 +175,9 @@ function consistentHash({ by, seconds }: Affinity): Mapping {
 
 function connectionPool(limits: ConnectionLimits): Mapping {
   const { max, pending, requests, requestsEach, retries, connectMillis, idleSeconds } = limits;
+  const idleTimeout = idleSeconds === undefined ? undefined : `${idleSeconds}s`;
   const tcp = present({
+    idleTimeout,
     maxConnections: max,
     connectTimeout: connectMillis === undefined ? undefined : seconds(connectMillis),
   });
@@ -154,7 +186,7 @@ function connectionPool(limits: ConnectionLimits): Mapping {
     http2MaxRequests: requests,
     maxRequestsPerConnection: requestsEach,
     maxRetries: retries,
-    idleTimeout: idleSeconds === undefined ? undefined : `${idleSeconds}s`,
+    idleTimeout,
   });
   return {
     ...(Object.keys(tcp).length > 0 && { tcp }),

@@ -1,5 +1,6 @@
-import { servicePortOf, slugOf } from "../../services/index.ts";
+import { servicePortOf, slugOf, versionedName, workloadNames } from "../../services/index.ts";
 import { serviceHost } from "../../calls/index.ts";
+import { type MeshPort, meshPortsOf } from "./mesh-ports.ts";
 import { type Share, sharesOf, totalWeight } from "./shares.ts";
 import type {
   ConnectionLimits,
@@ -19,6 +20,8 @@ export interface Subset {
   readonly version: string;
   /** Name of the subset: a DNS label, which a version need not be. */
   readonly name: string;
+  /** The version's own Service, which routes refer to instead of a subset. @default none */
+  readonly host?: string;
 }
 
 /** Requests that a rule applies to; all, if no field is set. */
@@ -62,8 +65,14 @@ export interface Affinity {
 export interface RouteTable {
   readonly service: string;
   readonly host: string;
-  /** Port of the Service. */
+  /** Main port of the Service. */
   readonly port: number;
+  /** All ports of the Service. @default the main one, for HTTP */
+  readonly ports?: readonly Pick<MeshPort, "port" | "protocol">[];
+  /** The headless Service by which clients reach single pods of a StatefulSet. @default none */
+  readonly peersHost?: string;
+  /** Namespaces of other clients with proxies, which must see the routes too. @default none */
+  readonly clientNamespaces?: readonly string[];
   readonly api: "istio" | "gateway";
   readonly subsets: readonly Subset[];
   /** The last rule matches every request. */
@@ -92,7 +101,7 @@ export function planRoutes(
 ): RouteTable[] {
   return Object.entries(services).flatMap(([name, service]) => {
     const setsPath = [service.versions, service.route, service.affinitySeconds].some((item) => item !== undefined);
-    if (!isMember(service) || !setsPath) return [];
+    if (!isMember(service) || !setsPath || meshPortsOf(service).length === 0) return [];
     return [tableOf(name, service, { namespace, atEdge })];
   });
 }
@@ -105,12 +114,23 @@ function tableOf(
   const { versions = {}, canary, route = plain } = service;
   const { mirror, timeoutMillis, retries, fault } = route;
   const shares = sharesOf(versions, canary);
+  const hostOf = (object: string) => serviceHost({ service: object, namespace });
+  const ports = meshPortsOf(service).map(({ port, protocol }) => ({ port, protocol }));
+  const clients = (service.calledFrom ?? []).flatMap((client) => (client.mesh === false ? [] : client.namespace));
   return {
     service: name,
-    host: serviceHost({ service: name, namespace }),
+    host: hostOf(name),
     port: servicePortOf(service),
+    ...((ports.length > 1 || ports[0]?.protocol !== "http") && { ports }),
+    ...(service.kind === "StatefulSet" &&
+      service.headless !== true && { peersHost: hostOf(workloadNames(name).peers) }),
+    ...(clients.length > 0 && { clientNamespaces: clients }),
     api: route.api,
-    subsets: Object.keys(versions).map((version) => ({ version, name: slugOf(version) })),
+    subsets: Object.keys(versions).map((version) => ({
+      version,
+      name: slugOf(version),
+      ...(service.versionServices === true && { host: hostOf(versionedName(name, version)) }),
+    })),
     rules: [
       ...route.matches.map((match, index) => matchingRule(match, index, route, shares)),
       { name: "default", match: undefined, shares: given(shares), mirror, timeoutMillis, retries, fault },
@@ -155,6 +175,22 @@ function policyOf(
 ): Policy | undefined {
   const policy = { connections, outliers, locality, retryBudget: retries?.budget, affinity };
   return Object.values(policy).every((value) => value === undefined) ? undefined : policy;
+}
+
+/** The ports of a table's Service that proxies handle. */
+export function routedPorts({
+  port,
+  ports = [{ port, protocol: "http" }],
+}: RouteTable): NonNullable<RouteTable["ports"]> {
+  return ports.filter(({ protocol }) => protocol !== "udp");
+}
+
+/** The versions that get requests from a table's rules, or copies of them. */
+export function routedVersions({ rules }: RouteTable): string[] {
+  return rules.flatMap(({ shares, mirror }) => [
+    ...shares.map(({ version }) => version),
+    ...(mirror ? [mirror.to] : []),
+  ]);
 }
 
 /** Whether a table's rules differ from the behavior of a service without rules. */

@@ -3,7 +3,8 @@ import { type Call, calleeOf, isLimited, namespaceRoleOf, type SecuredPods } fro
 import { byKey, list, oneProblem, type Problem, problemAt } from "../../util/index.ts";
 import { gatewayProblems } from "./gateway-routes.ts";
 import { isMember, isMeshed, type MeshMode } from "../../catalog/index.ts";
-import { handlingProblems, textMatchProblems } from "./handling-checks.ts";
+import { handlingProblems, requestKeys, textMatchProblems } from "./handling-checks.ts";
+import { mayCarryRequests, meshPortsOf } from "./mesh-ports.ts";
 import { givenWeights, totalWeight } from "./shares.ts";
 import type { MatchSettings, RouteSettings, TrafficService } from "./traffic-settings.ts";
 import { canaryProblems, unknownVersion, versionNameProblems, versionProblems } from "./version-checks.ts";
@@ -77,17 +78,26 @@ function absentMeshProblems(key: string, service: CheckedTraffic, mesh: MeshMode
           fix: "remove one of them",
         }),
       );
-  const { protocol = "http" } = service;
-  if (protocol === "tcp" && fields.length > 0) {
-    problems.push(
-      problemAt(`${key}.protocol`, {
-        value: '"tcp"',
-        rule: `${list(fields)} ${fields.length === 1 ? "is" : "are"} only supported with http, http2 and grpc`,
-        fix: "set it to one of them or remove the others",
-      }),
-    );
-  }
-  return problems;
+  return [...problems, ...tcpProblems(key, service)];
+}
+
+const hasOnlyTcp = (service: CheckedTraffic): boolean =>
+  service.protocol === "tcp" && !meshPortsOf(service).some(mayCarryRequests);
+
+/** Settings for requests, of a service at whose ports proxies only see connections. */
+function tcpProblems(key: string, service: CheckedTraffic): Problem[] {
+  const { route, canary } = service;
+  const fields = [
+    ...requestKeys(route ?? {}).map((name) => `route.${name}`),
+    ...(route?.api === "gateway" ? ["route.api: gateway"] : []),
+    ...(canary?.judged === true ? ["a canary without judged: false"] : []),
+  ];
+  if (fields.length === 0 || !hasOnlyTcp(service)) return [];
+  return oneProblem(`${key}.protocol`, {
+    value: '"tcp"',
+    rule: `${list(fields)} ${fields.length === 1 ? "is" : "are"} only supported with http, http2 and grpc`,
+    fix: "set it to one of them or remove the others",
+  });
 }
 
 function routeProblems(key: string, service: CheckedTraffic, { local }: TrafficContext): Problem[] {
@@ -196,7 +206,7 @@ function callProblems(
         fix: "write only its name",
       });
     }
-    if (isLimited(call) && callee.protocol === "tcp")
+    if (isLimited(call) && hasOnlyTcp(callee))
       return oneProblem(at, {
         rule: `restricts requests to ${name}, but its protocol is tcp`,
         fix: "write only its name",

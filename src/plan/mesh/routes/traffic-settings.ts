@@ -1,9 +1,9 @@
 import type { Call } from "../../calls/index.ts";
-import type { ReachedService } from "../../services/index.ts";
 import type { ServiceKeys, Slice, ValueOf } from "../../../config/schema/slice.ts";
 import type { canarySchema, match, routeSchema } from "../../../config/schema/traffic.ts";
 import type { external, jwt } from "../../../config/schema/mesh.ts";
 import type { IngressSettings } from "../../ingress/index.ts";
+import type { ProxiedPorts } from "./mesh-ports.ts";
 
 /** A string match; set one of the three fields. */
 export interface TextMatch {
@@ -69,14 +69,23 @@ export type CanarySettings = ValueOf<typeof canarySchema>;
 
 /** Settings of a service that determine how requests are routed to it. */
 export interface TrafficService
-  extends ReachedService, Slice<ServiceKeys, "versions?.*.weight?" | "canary?" | "mesh?" | "affinitySeconds?"> {
+  extends
+    ProxiedPorts,
+    Slice<
+      ServiceKeys,
+      "versions?.*.weight?" | "canary?" | "mesh?" | "affinitySeconds?" | "kind?" | "headless?" | "exposedTo?"
+    > {
+  readonly calledFrom?: readonly { readonly namespace: string; readonly mesh?: boolean | undefined }[] | undefined;
   readonly route?: RouteSettings | undefined;
+  /** Whether each version has a Service of its own, which routes refer to. @default false */
+  readonly versionServices?: boolean;
   readonly ingress?: EdgeAddress | undefined;
   readonly calls: readonly Call[];
 }
 
 /** The external hostname and path of a service. */
-export type EdgeAddress = Pick<IngressSettings, "hostname" | "path" | "rewritePath">;
+export type EdgeAddress = Pick<IngressSettings, "hostname" | "path" | "rewritePath"> &
+  Partial<Pick<IngressSettings, "api">>;
 
 export type ExternalHost = Omit<ValueOf<typeof external>, "retries"> & Pick<Handling, "retries">;
 

@@ -1,6 +1,7 @@
-import { portsOf, type ProbeArgs, serviceDefaults } from "../../services/index.ts";
+import { portsOf, type ProbeArgs, serviceDefaults, type WorkloadKind } from "../../services/index.ts";
 import type { ServiceKeys, Slice } from "../../../config/schema/slice.ts";
 import { movesPaths } from "./edge-routes.ts";
+import { type ReachSettings, reachWarnings } from "./reach-warnings.ts";
 import { isMember, isMeshed, type MeshMode } from "../../catalog/index.ts";
 import type {
   ConnectionLimits,
@@ -11,22 +12,24 @@ import type {
 } from "./traffic-settings.ts";
 
 /** Settings that can request traffic behavior that the mesh does not provide. */
-export interface TrafficRequests {
+export interface TrafficRequests extends ReachSettings {
   readonly mesh: MeshMode & { readonly external: Readonly<Record<string, ExternalHost>> };
   readonly services: Readonly<Record<string, ServiceWithProtocols>>;
-  readonly ingress: { readonly controller: "traefik" | "istio" | "existing" };
 }
 
-interface ServiceWithProtocols extends TrafficService, Slice<ServiceKeys, "kind" | "replicas?" | "image"> {
+interface ServiceWithProtocols extends TrafficService, Slice<ServiceKeys, "replicas?" | "image"> {
+  readonly kind: WorkloadKind;
   readonly known?: object | undefined;
   readonly scrape: boolean;
   readonly probes?: ProbeArgs | false | undefined;
 }
 
 /** Keys that are accepted, as stack files contain them, but have no effect or another one than expected. */
-export function trafficWarnings({ mesh, services, ingress }: TrafficRequests): string[] {
+export function trafficWarnings(stack: TrafficRequests): string[] {
+  const { mesh, services, ingress } = stack;
   if (!isMeshed(mesh)) return [];
   return [
+    ...reachWarnings(stack),
     ...Object.entries(services).flatMap(([name, service]) => [
       ...protocolWarnings(`quorum:services.${name}`, service),
       ...peerWarnings(`quorum:services.${name}`, service),

@@ -8,7 +8,7 @@ import {
   type SecuredPods,
 } from "../../calls/index.ts";
 import type { ChartObject } from "../../objects/index.ts";
-import { type ReachedService, servicePortOf } from "../../services/index.ts";
+import { type ReachedService, servicePortOf, versionedName } from "../../services/index.ts";
 import type { ServiceKeys, Slice } from "../../../config/schema/slice.ts";
 import { isSelected, ruleBackends, serviceSpecOf } from "../../manifests/index.ts";
 
@@ -23,7 +23,9 @@ export interface IngressBackend {
 /** The fields of services and manifests that determine their routes from the ingress controller. */
 export interface RoutedStack {
   readonly namespaces: Readonly<Record<NamespaceRole, string>>;
-  readonly services: Readonly<Record<string, ReachedService & SecuredPods & Slice<ServiceKeys, "ingress?.api">>>;
+  readonly services: Readonly<
+    Record<string, ReachedService & SecuredPods & Slice<ServiceKeys, "ingress?.api" | "versions?.{}">>
+  >;
   /** @default none */
   readonly additions?: ManifestSources | undefined;
 }
@@ -45,19 +47,31 @@ export function ingressBackends({ namespaces, services, additions = {} }: Routed
   const own = Object.entries(services).flatMap(([name, item]): IngressBackend[] => {
     if (item.ingress === undefined) return [];
     const { api: kind } = item.ingress;
-    const route = {
-      kind,
-      namespace: namespaces[namespaceRoleOf(item)],
-      rules: [[{ name, port: servicePortOf(item) }]],
-    };
+    const [namespace, port] = [namespaces[namespaceRoleOf(item)], servicePortOf(item)];
     // With `ingress.migrateFrom`, Traefik serves a copy of the Ingress.
-    return [name, ...(kind === "Ingress" ? [`${name}.next`] : [])].flatMap((object) =>
-      backendsOf({ ...route, name: object }),
+    const backends = [name, ...(kind === "Ingress" ? [`${name}.next`] : [])].flatMap((object) =>
+      backendsOf({ kind, namespace, name: object, rules: [[{ name, port }]] }),
     );
+    const versions = Object.keys(item.versions ?? {}).map((version) => versionedName(name, version));
+    if (versions.length === 0) return backends;
+    // Each version can be at any position of an HTTPRoute's backends, as they change with the shares.
+    const ofVersions =
+      kind === "Ingress"
+        ? backends.flatMap(withCanary)
+        : versions.flatMap((version) =>
+            backendsOf({ kind, namespace, name, rules: [versions.map(() => ({ name: version, port }))] }),
+          );
+    return [...backends, ...ofVersions.map((backend) => ({ ...backend, service: name }))];
   });
   const all = [...own, ...Object.values(additions).flatMap(manifestBackends)];
   // Several Ingresses may route to one Service.
   return [...new Map(all.map((item) => [item.backend, item])).values()];
+}
+
+/** With a canary Ingress, Traefik has a backend for the canary, and a weighted one for the router. */
+function withCanary(main: IngressBackend): IngressBackend[] {
+  if (!main.backend.endsWith(`@${nginxProvider}`)) return [];
+  return ["canary", "wrr"].map((suffix) => ({ ...main, backend: main.backend.replace("@", `-${suffix}@`) }));
 }
 
 /**

@@ -183,6 +183,7 @@ function serviceJobs({ mesh, namespaces, services, permissivePorts = [] }: Scrap
   if (types.length === 0) return [];
   const scraped = Object.values(services).filter(({ scrape }) => scrape);
   const names = [...new Set(scraped.map((service) => namespaces[namespaceRoleOf(service)]))].sort();
+  const versioned = Object.keys(services).filter((name) => services[name]?.versions !== undefined);
   return [
     {
       job_name: "business-metrics",
@@ -194,9 +195,10 @@ function serviceJobs({ mesh, namespaces, services, permissivePorts = [] }: Scrap
           regex: `${oneOf(names)};${oneOf(types)}`,
           source_labels: ["__meta_kubernetes_namespace", "__meta_kubernetes_service_label_apptype"],
         },
+        ...(versioned.length === 0 ? [] : [ofVersionServices(versioned)]),
         ...labelled(serviceLabels),
         // If services run several versions side by side, each has its own metrics.
-        ...(Object.values(services).some(({ versions }) => versions !== undefined) ? labelled(versionLabel) : []),
+        ...(versioned.length === 0 ? [] : labelled(versionLabel)),
         ...ownNamespaceRoles(services),
         ...(isMeshed(mesh) ? [declaredPorts, securePods] : []),
         // There the proxy accepts TLS only with Istio's own ALPN, which Prometheus cannot send.
@@ -217,6 +219,15 @@ function serviceJobs({ mesh, namespaces, services, permissivePorts = [] }: Scrap
 const oneOf = (strings: readonly string[]) => (strings.length === 1 ? (strings[0] ?? "") : `(${strings.join("|")})`);
 
 const serviceNameLabel = "__meta_kubernetes_service_name";
+
+/** Pods that are found through their version's own Service count as those of the main Service. */
+function ofVersionServices(names: readonly string[]): Relabelling {
+  return {
+    source_labels: ["__meta_kubernetes_service_label_app", "__meta_kubernetes_service_label_version"],
+    regex: `(${names.join("|")});.+`,
+    target_label: serviceNameLabel,
+  };
+}
 
 /**
  * Services with metrics at a non-default path or port, and those with several ports: discovery returns a target for
