@@ -9,7 +9,7 @@ import { trafficWarnings } from "../plan/mesh/routes/index.ts";
 import { alertSilence, backupSilence } from "../plan/monitoring/rules/index.ts";
 import { admissionWarnings } from "../plan/security/index.ts";
 import { serviceHints, workloadWarnings } from "../plan/services/index.ts";
-import { ignoredReplicaWarnings } from "../plan/workloads/index.ts";
+import { ignoredReplicaWarnings, scheduleWarnings } from "../plan/workloads/index.ts";
 import { ignoredAnnotationWarnings, ingressHints } from "../plan/ingress/index.ts";
 import { missingAddonWarnings } from "../config/missing-addons.ts";
 import { runnerOf } from "../config/runner.ts";
@@ -24,6 +24,7 @@ export function logWarnings(config: StackConfig): void {
     ...workloadWarnings(config),
     ...uncalledServiceWarnings(config),
     ...ignoredReplicaWarnings(config),
+    ...scheduleWarnings(config),
     ...trafficWarnings(config),
     ...ignoredAnnotationWarnings(config),
     ...missingAddonWarnings(config),

@@ -2,4 +2,11 @@ export { jobProblems, scheduleTextProblems } from "./job-checks.ts";
 export { jobRules, maxAgeSeconds, type RunTimes } from "./job-rules.ts";
 export { type CalledService, callEnvironment, type CallSettings, callUrl, jobLabel, oneOffJobName } from "./jobs.ts";
 export { calleesOf, jobsBefore, type StartedJob, startOrder } from "./start-order.ts";
-export { nextRuns, scheduleProblem, showRun, timeZoneProblem } from "./schedule.ts";
+export {
+  clockChangeWarnings,
+  nextRuns,
+  type ScheduleKeys,
+  scheduleProblem,
+  showRun,
+  timeZoneProblem,
+} from "./schedule.ts";

@@ -81,6 +81,43 @@ export function nextRuns(text: string, zone: string, from: Date, count: number):
   return runs;
 }
 
+/** The keys of a schedule and of its time zone, as a warning names them. */
+export interface ScheduleKeys {
+  readonly schedule: string;
+  readonly timeZone: string;
+}
+
+/**
+ * A warning with the next runs that a clock change skips, and with those that it repeats. A schedule for every hour gets none, as its
+ * runs keep their intervals.
+ */
+export function clockChangeWarnings(keys: ScheduleKeys, text: string, zone: string, now = new Date()): string[] {
+  const schedule = readSchedule(text);
+  if (schedule.kind === "every" || schedule.hours.length === 24) return [];
+  const clock = Clock.of(zone);
+  const found = new Map<string, string>();
+  for (const wall of runDays(
+    schedule,
+    Math.floor((now.getTime() + clock.offset(now.getTime())) / day) * day,
+    searchYears,
+  )) {
+    if (!clock.changesAround(wall)) continue;
+    for (const [verb, instants] of Object.entries({ skips: 0, repeats: 2 })) {
+      const [first, ...others] = timesOf(schedule)
+        .filter((time) => clock.instantsOf([time], wall).length === instants)
+        .map((time) => showRun(new Date(wall + time), "Etc/UTC"));
+      if (first === undefined || found.has(verb)) continue;
+      const last = others.at(-1)?.slice(-"00:00".length);
+      found.set(verb, `${verb} its ${last === undefined ? `run at ${first}` : `runs from ${first} to ${last}`}`);
+    }
+    if (found.size === 2) break;
+  }
+  if (found.size === 0) return [];
+  return [
+    `${keys.schedule} is "${text}", but a change of the clocks in ${zone} ${[...found.values()].join(" and ")}; choose another hour, or set ${keys.timeZone} to Etc/UTC`,
+  ];
+}
+
 /**
  * Cache by schedule and time zone: many callers need the same result, and each computation iterates over years of days.
  */

@@ -26,3 +26,4 @@ export { type ImageSections, imagesByKey, type ServiceImages, workloadImages } f
 export { namespacesWithVolumes, volumeHolders } from "./volumes.ts";
 export { type StackWorkload, stackWorkloads, type WorkloadSources } from "./workloads.ts";
 export { databaseProblems, databaseWarnings } from "./database-checks.ts";
+export { scheduleWarnings } from "./schedule-warnings.ts";

@@ -9,7 +9,7 @@ import {
   type Peer,
   tcp,
 } from "../../calls/index.ts";
-import { maxAgeSeconds } from "../../jobs/index.ts";
+import { clockChangeWarnings, maxAgeSeconds } from "../../jobs/index.ts";
 import { apiInstances, etcdMembers, type KubeadmSettings, assignComponents } from "../layout/index.ts";
 import { constantRule, constantRuleFile } from "../../catalog/index.ts";
 
@@ -268,9 +268,12 @@ export function etcdJobWarnings(
   watched: boolean,
 ): string[] {
   if (controlPlane.mode === "existing") return [];
-  const { backup, drill } = etcdJobsOf(controlPlane);
+  const { backup, maintenance, drill } = etcdJobsOf(controlPlane);
   const key = "quorum:controlPlane.etcd";
-  const warnings: string[] = [];
+  const warnings = Object.entries({ backup, maintenance, drill }).flatMap(([task, settings]) => {
+    const keys = { schedule: `${key}.${task}.schedule`, timeZone: `${key}.${task}.timeZone` };
+    return settings === undefined ? [] : clockChangeWarnings(keys, settings.schedule, settings.timeZone);
+  });
   if (backup === undefined && controlPlane.local !== true)
     warnings.push(`${key}.backup is not set: if etcd is lost, the whole cluster is lost; set recipients and store`);
   if (backup !== undefined && drill === undefined)
