@@ -5,7 +5,6 @@ import { callEnvironment, type CallSettings, jobLabel } from "../../src/plan/job
 import { mergePod } from "../../src/plan/objects/index.ts";
 import { podTolerations, type ResourceSettings } from "../../src/plan/services/index.ts";
 import { derive } from "../platform/derive.ts";
-import { podFailurePolicy } from "../platform/part-pods.ts";
 import { createAccount, needsToken } from "../workload/account.ts";
 import type { PlacementArgs, ResourceArgs, SecretArgs, WorkloadArgs } from "../workload/args.ts";
 import { inOrder } from "../workload/environment.ts";
@@ -14,6 +13,7 @@ import { mergedPod } from "../workload/pod-template.ts";
 import { processOf } from "../workload/container-process.ts";
 import { claimedVolumes } from "../workload/volumes.ts";
 import { programText } from "../programs/program-text.ts";
+import { deadlineOf } from "./deadline.ts";
 
 /** The process of a job and its limits, for jobs with and without a schedule. */
 export interface JobArgs {
@@ -79,6 +79,8 @@ export interface JobArgs {
   readonly resources?: ResourceArgs;
   /** Seconds after which a run is stopped and counts as failed. @default 600 */
   readonly activeDeadlineSeconds?: number;
+  /** Whether a pod that is stopped at the deadline is kept, with its log. A pod that exits with code 143 is then not retried. @default false */
+  readonly keepsStoppedPods?: boolean | undefined;
   /** Retries after failed pods; after the last one the run counts as failed. @default 3 */
   readonly backoffLimit?: number;
   /** Seconds after a run finishes until it is deleted. @default never, or by the history of its schedule */
@@ -132,15 +134,19 @@ export function podsOf({ name }: JobParts, args: JobArgs): ConnectablePods {
 
 /** A single run. Retries use new pods, so that the logs of each are kept. */
 export function jobSpec(args: JobArgs, parts: JobParts): k8s.types.input.batch.v1.JobSpec {
-  const spec = mergePod(podSpec(args, parts), args, mergedPod(parts.name));
+  const deadline = deadlineOf(args, parts.name);
+  const spec = mergePod({ ...podSpec(args, parts), ...deadline.pod }, args, mergedPod(parts.name));
+  const { podFailurePolicy, ...limits } = deadline.job;
+  // The policy replaces an evicted pod without counting it, which would send the request again.
+  const isSentOnce = args.call?.onlyUnsent === true && args.backoffLimit === 0;
   return {
-    activeDeadlineSeconds: args.activeDeadlineSeconds ?? 600,
+    ...limits,
+    ...(!isSentOnce && podFailurePolicy && { podFailurePolicy }),
     backoffLimit: args.backoffLimit ?? 3,
     ...(args.parallelism !== undefined && { parallelism: args.parallelism }),
     ...(args.completions !== undefined && { completions: args.completions }),
     ...(args.completionMode !== undefined && { completionMode: args.completionMode }),
     ...(args.ttlSeconds === undefined ? {} : { ttlSecondsAfterFinished: args.ttlSeconds }),
-    podFailurePolicy,
     template: {
       metadata: {
         labels: { ...args.labels, ...parts.labels },

@@ -43,6 +43,8 @@ export interface JobSettings extends Pick<
   readonly callTimeoutSeconds: number;
   /** Retries after a failed request; the delays between them double from 1 s up to 30 s. */
   readonly callRetries: number;
+  /** Whether `callRetries` only counts for requests that did not reach the service. @default false */
+  readonly callsOnce?: boolean | undefined;
   /** Name that `JobsArgs.image` resolves to a reference; undefined with `call`. */
   readonly image?: string | undefined;
   /** Replaces the image's entrypoint; not with `call`. Undefined: the image's own. */
@@ -96,6 +98,8 @@ export interface JobsArgs {
   readonly priorityClassName?: pulumi.Input<string> | undefined;
   /** Whether a preview shows the next runs, which differ from one preview to the next. @default true */
   readonly showsRuns?: boolean | undefined;
+  /** Whether a pod that is stopped at its job's deadline is kept, with its log. @default false */
+  readonly keepsStoppedPods?: boolean | undefined;
 }
 
 /**
@@ -124,6 +128,7 @@ export class Jobs extends pulumi.ComponentResource {
             url: callUrl(path, args.services),
             timeoutSeconds: job.callTimeoutSeconds,
             retries: job.callRetries,
+            onlyUnsent: job.callsOnce,
           };
     const generated = Object.keys(job.secrets?.generated ?? {}).length > 0;
     const namespace = args.elsewhere?.[jobName] ?? (generated ? (args.withSecrets ?? args.namespace) : args.namespace);
@@ -133,6 +138,7 @@ export class Jobs extends pulumi.ComponentResource {
       namespace: called === undefined ? namespace : nameAfter(namespace, [called]),
       image: image === undefined ? args.callImage : args.image(image),
       pod: withImages(job.pod, args.image),
+      keepsStoppedPods: args.keepsStoppedPods,
       priorityClassName: args.priorityClassName,
       storageClassName: args.storageClassName,
       ...(args.retainVolumes !== undefined && { retainVolumes: args.retainVolumes }),

@@ -3,12 +3,14 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ConnectablePods } from "../../src/plan/connections/index.ts";
 import { secretHash } from "../../src/plan/util/index.ts";
 import { oneOffJobName } from "../../src/plan/jobs/index.ts";
-import { callScript, type JobArgs, jobSpec, createJobParts, podsOf } from "./job-template.ts";
+import { type JobArgs, jobSpec, createJobParts, podsOf } from "./job-template.ts";
+import { namedCall } from "./named-call.ts";
 
 /**
  * A job that runs once for each version of its content: image, command or call, environment with secrets, resources,
- * `pod` and `container`. If any of these changes, the job runs again and the previous Job is deleted; its deadline,
- * backoff limit and TTL are updated in place. Generated secrets count by name only: a new value does not start a new run.
+ * `pod` and `container`. If any of these changes, the job runs again and the previous Job is deleted; its backoff limit
+ * and TTL are updated in place, and without `keepsStoppedPods` its deadline. Generated secrets count by name only: a new value
+ * does not start a new run.
  */
 export class OneOffJob extends pulumi.ComponentResource {
   /** The Job of this run. Its name ends with a hash of its content, so each run has its own Job. */
@@ -20,14 +22,17 @@ export class OneOffJob extends pulumi.ComponentResource {
     super("quorum:jobs:OneOffJob", name, {}, opts);
     const parts = createJobParts(name, args, this);
     this.pods = podsOf(parts, args);
+    // These fields of a Job are immutable: changes that are not part of the name's hash only apply to the next run.
+    const ignoreChanges = ["spec.template", "spec.podFailurePolicy"];
+    // The Job's deadline must fit that of its pods.
+    if (args.keepsStoppedPods === true) ignoreChanges.push("spec.activeDeadlineSeconds");
     this.job = new k8s.batch.v1.Job(
       `${name}-job`,
       {
         metadata: { name: nameOf(parts.name, args), namespace: args.namespace, labels: parts.labels },
         spec: jobSpec(args, parts),
       },
-      // These fields of a Job are immutable: changes that are not part of the name's hash only apply to the next run.
-      { parent: this, ignoreChanges: ["spec.template", "spec.podFailurePolicy"] },
+      { parent: this, ignoreChanges },
     );
     this.registerOutputs({});
   }
@@ -50,7 +55,7 @@ function nameOf(name: string, args: JobArgs): pulumi.Output<string> {
     pulumi
       .output({ image: args.image, env, ...given(args), command, resources })
       .apply(({ command: argv, resources: limits, ...known }) =>
-        oneOffJobName(name, { ...known, command: argv, call, script: call && callScript, resources: limits }),
+        oneOffJobName(name, { ...known, command: argv, ...namedCall(call), resources: limits }),
       ),
   );
 }

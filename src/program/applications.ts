@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { Jobs } from "../../components/jobs/jobs.ts";
+import { defaultsOf } from "../config/schema/editions.ts";
 import { job, namespaceRoleOf, type SecuredPods, service as serviceParty } from "../plan/calls/index.ts";
 import { searchesOf } from "../plan/connections/index.ts";
 import {
@@ -77,6 +78,7 @@ function createJobs(name: string, given: StackContext["config"]["jobs"], { conte
       priorityClassName: config.platform === "owned" ? priorityClassName("batch") : undefined,
       // A comment on a pull request only changes if the plan does.
       showsRuns: !isCi(),
+      keepsStoppedPods: defaultsOf(config.edition).keepsStoppedPods,
     },
     { provider },
   );

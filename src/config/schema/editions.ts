@@ -22,6 +22,8 @@ export interface EditionDefaults {
   readonly waitsForStartup: boolean;
   /** Whether a job with `before` is retried by default, as other jobs are. */
   readonly retriesMigrations: boolean;
+  /** Whether a job's call that may have reached its service is repeated only if the job sets `callRetries` or `backoffLimit`. */
+  readonly sendsCallsOnce: boolean;
   /** Whether `controlPlane.local` brings the settings of SSH, the kubelet and kube-proxy that hosts on this machine need. */
   readonly completesLocalHosts: boolean;
   /** Whether `up` removes the fields that were added with kubectl. */
@@ -38,6 +40,8 @@ export interface EditionDefaults {
   readonly deletesImagesEarly: boolean;
   /** Whether Pulumi's engine also stops at a replacement that loses no data, and at a policy that is mandatory only by default. */
   readonly isStrictUnderPulumi: boolean;
+  /** Whether a job's pod that is stopped at its deadline is kept, with its log. */
+  readonly keepsStoppedPods: boolean;
 }
 
 const first: EditionDefaults = {
@@ -51,6 +55,7 @@ const first: EditionDefaults = {
   drillsFiles: false,
   waitsForStartup: false,
   retriesMigrations: true,
+  sendsCallsOnce: false,
   completesLocalHosts: false,
   removesKubectlFields: false,
   restrictsOthers: true,
@@ -59,6 +64,7 @@ const first: EditionDefaults = {
   refusesLostClaims: false,
   deletesImagesEarly: false,
   isStrictUnderPulumi: false,
+  keepsStoppedPods: false,
 };
 const second: EditionDefaults = {
   ...first,
@@ -86,6 +92,8 @@ const fourth: EditionDefaults = {
   refusesLostClaims: true,
   deletesImagesEarly: true,
   isStrictUnderPulumi: true,
+  sendsCallsOnce: true,
+  keepsStoppedPods: true,
 };
 
 /** An edition never changes once it is released: a new default needs a new edition. docs/upgrading.md lists them. */
