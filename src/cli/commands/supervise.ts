@@ -66,7 +66,7 @@ async function superviseRun(
     isUp: mode === "up",
     mayBeDown: mode === "preview",
     isPartial,
-    proceed: (passed) => send({ passed }),
+    proceed: send,
     messages,
   };
   const session: Session = {

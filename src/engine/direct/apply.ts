@@ -10,6 +10,7 @@ import { keepClaims } from "../inventory/keep-claims.ts";
 import { type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
 import type { Lease } from "../inventory/lease.ts";
 import { type DesiredObject, describe, identityOf, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
+import { deleteFailed } from "../planner/failed-jobs.ts";
 import { OneOffJobs, rememberEnded } from "../planner/one-off.ts";
 import { readRefusals, refusalError } from "../kubernetes/rejections.ts";
 import { rollsBack, readGoodStates } from "../kubernetes/last-good.ts";
@@ -69,6 +70,8 @@ export async function applyPlan(
     await kubectl.apply([inventoryObject(home, during)], { dryRun: false });
   }
   await waitForLeaving(plan, settings);
+  // Before any setting changes, as the next run would not see that change if this one is interrupted.
+  for (const { failed } of plan.reruns ?? []) await deleteFailed(kubectl, failed, settings.timeoutSeconds);
   await takeOver(kubectl, plan.changes);
   await releaseReplicas(kubectl, plan.changes);
   const goodStates = await readGoodStates(kubectl, rollbackStates(plan.changes));

@@ -25,13 +25,14 @@ const nameOf = ({ kind, namespace, name }: ObjectIdentity): string =>
 const appOf = (object: KubeObject): string | undefined => object.metadata.labels?.["app"] ?? appOfPolicy(object);
 
 /** The changes of a plan by service and job: `~ web: new image, replicas 2 → 3`. */
-export function appLines({ changes, removals }: ChangePlan): string[] {
+export function appLines({ changes, removals, reruns: failed = [] }: ChangePlan): string[] {
   const created = changes.filter(({ action }) => action === "create").map(({ object }) => object);
   const deleted = deletedOf(removals);
   // The name of a one-off Job ends with a hash of its content.
   const isRunOf = (job: KubeObject, { kind, name }: ObjectIdentity) =>
     job.kind === "Job" && kind === "Job" && name.replace(/-[0-9a-f]+$/, "") === job.metadata.labels?.[jobLabel];
-  const reruns = created.filter((job) => deleted.some((entry) => isRunOf(job, entry)));
+  const earlier = [...deleted, ...failed.map((rerun) => identityOf(rerun.failed))];
+  const reruns = created.filter((job) => earlier.some((entry) => isRunOf(job, entry)));
   const adopted = changes.filter(({ action }) => action === "adopt").length;
   return [
     ...creationLines(created.filter((object) => !reruns.includes(object))),

@@ -25,6 +25,7 @@ import { type Refusal, refusalError } from "../kubernetes/rejections.ts";
 import type { Target } from "../targets.ts";
 import { type DryRunObject, isSameObject, tryChanges } from "./dry-run.ts";
 import { isSecret, unknown, unknownPaths } from "../runtime/registration.ts";
+import type { Rerun } from "./failed-jobs.ts";
 import { endedJobs, withoutGeneratedLabels } from "./one-off.ts";
 import { claimsReplicas, leavesReplicas, withLiveReplicas, withoutReplicas } from "../inventory/scale.ts";
 import type { Wave } from "../runtime/waves.ts";
@@ -61,6 +62,8 @@ export interface ChangePlan {
   readonly replaced?: readonly KubeObject[];
   /** Claims that a removed StatefulSet created, and that the program now has as objects. @default none */
   readonly adopted?: readonly DesiredObject[];
+  /** Failed jobs that run again. Their Jobs are among `changes` as new ones, and must be deleted first. @default none */
+  readonly reruns?: readonly Rerun[];
 }
 
 /** How a stack is planned if Pulumi's engine writes its objects. */
@@ -197,7 +200,8 @@ function candidateOf(desired: DesiredObject, live: KubeObject | undefined): Cand
 /** Stands for an unknown value that the live object lacks too. It is valid Base64, as the data of a Secret must be. */
 const dummy = "unknown0";
 
-function fillUnknowns(value: unknown, live: unknown): unknown {
+/** A value with those of the live object in place of its unknown parts. */
+export function fillUnknowns(value: unknown, live: unknown): unknown {
   if (value === unknown) return live ?? dummy;
   if (Array.isArray(value))
     return value.map((item: unknown, index) =>

@@ -83,7 +83,8 @@ function requestsOf(program: readonly DesiredObject[]): Map<DesiredObject, Need[
 /** API groups whose objects have standard pod specs. */
 const withPods = /^(v1|apps\/.+|batch\/.+)$/;
 
-function referredObjects(desired: KubeObject): ObjectIdentity[] {
+/** The objects that the pods of a workload refer to by name. */
+export function referredObjects(desired: KubeObject): ObjectIdentity[] {
   if (!withPods.test(desired.apiVersion)) return [];
   const object = withoutUnknowns(desired) as KubeObject;
   const { namespace } = object.metadata;

@@ -5,7 +5,7 @@ import type { Kubectl } from "../kubernetes/kubectl.ts";
 import { identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
 import { hasSucceeded } from "../kubernetes/readiness.ts";
 import type { Wave } from "../runtime/waves.ts";
-import { specOf, templateOf, withTemplate } from "../kubernetes/live-fields.ts";
+import { type LiveSpec, specOf, templateOf, withTemplate } from "../kubernetes/live-fields.ts";
 import { mapOf, valueAt, withoutKeys } from "../../plan/util/index.ts";
 import { appliedFields } from "../inventory/adopt.ts";
 
@@ -33,6 +33,17 @@ export function withoutGeneratedLabels(live: KubeObject): KubeObject {
     ...template,
     metadata: { ...template.metadata, labels: withoutKeys(labels, ...generated) },
   });
+}
+
+/** The specification of a live Job without its selector and the labels for it, which belong to this one run. */
+export function withoutGeneratedFields(job: KubeObject): LiveSpec {
+  const template = templateOf(job);
+  const { labels = {} } = template.metadata ?? {};
+  const own = withoutKeys(labels, ...Object.keys(labels).filter((name) => generatedLabel.test(name)));
+  return {
+    ...withoutKeys(specOf(job), "selector"),
+    template: { ...template, metadata: { ...template.metadata, labels: own } },
+  };
 }
 
 /** Keys of the Jobs that have succeeded, and that may have been deleted by their TTL since. */

@@ -5,8 +5,9 @@ import type { Kubectl } from "../kubernetes/kubectl.ts";
 import { type Session, unchangedCache } from "../session/session.ts";
 import type { Wave } from "../runtime/waves.ts";
 import { type ChangePlan, type ObjectChange, planChanges, type PulumiStack } from "./changes.ts";
+import { findReruns } from "./failed-jobs.ts";
 
-/** Plans the changes of a session's objects, including the fields that kubectl added to them. Changes nothing. */
+/** Plans the changes of a session's objects, including the fields that kubectl added to them and the failed jobs that run again. Changes nothing. */
 export async function planStack(
   session: Session,
   kubectl: Kubectl,
@@ -26,10 +27,14 @@ export async function planStack(
   );
   const found = await findKubectlFields(kubectl, plan.changes);
   const areRemoved = removesKubectlFields(session.config);
+  const reruns = await findReruns(kubectl, plan.changes);
   const changes = plan.changes.map((change): ObjectChange => {
+    const { desired } = change;
+    if (reruns.some((rerun) => rerun.desired === desired))
+      return { desired, action: "create", fields: [], live: undefined, object: desired.object };
     const paths = found.get(change);
     if (paths === undefined) return change;
     return { ...change, kubectlFields: { paths, areRemoved }, ...(areRemoved && { action: "update" }) };
   });
-  return { ...plan, changes };
+  return { ...plan, changes, reruns };
 }

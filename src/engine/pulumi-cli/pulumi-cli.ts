@@ -15,6 +15,7 @@ import { keepClaims } from "../inventory/keep-claims.ts";
 import { deletedOf } from "../inventory/removals.ts";
 import { kubeconfigPath } from "../kubernetes/cluster-access.ts";
 import type { KubectlTarget } from "../kubernetes/kubectl.ts";
+import { deleteFailed } from "../planner/failed-jobs.ts";
 import { describe, pulumiId } from "../runtime/objects.ts";
 import type { Registration } from "../runtime/registration.ts";
 import { evaluate, openCluster } from "../session/session.ts";
@@ -24,6 +25,7 @@ import { type ImportFile, createImportFile, withProgramInputs } from "./import-f
 import { expectSuccess, failureOf, type OnStack, openCliStack, type PulumiSettings } from "./pulumi-stack.ts";
 import {
   type BuiltImage,
+  parseState,
   type PulumiState,
   readPulumiState,
   withClusterAccess,
@@ -172,11 +174,17 @@ async function upWith(
   // An expired kubeconfig cannot refresh anything: a host step first reads the new one.
   const refreshesLater = isStale && cluster === undefined;
   // Only these are refreshed, as a Job that its TTL has deleted would run again.
-  const stale = isStale || cluster === undefined ? [] : staleObjects(exported, cluster.plan);
+  const stale = isStale || cluster === undefined ? [] : staleObjects(exported, cluster.plan).map(({ urn }) => urn);
+  // A refresh that misses a Job makes Pulumi create it. To replace it, Pulumi would first delete the services that wait for it.
+  if (cluster !== undefined)
+    for (const { failed, desired } of cluster.plan.reruns ?? []) {
+      await deleteFailed(cluster.kubectl, failed, session.timeoutSeconds);
+      if (!isStale && parseState(exported).resources.some(({ urn }) => urn === desired.urn)) stale.push(desired.urn);
+    }
   if (stale.length > 0)
     expectSuccess(
       "refresh",
-      await onStack(["refresh", "--yes", "--skip-preview", ...stale.flatMap(({ urn }) => ["--target", urn])]),
+      await onStack(["refresh", "--yes", "--skip-preview", ...stale.flatMap((urn) => ["--target", urn])]),
     );
 
   const change = ["up", "--yes", "--skip-preview", ...flags];

@@ -1,5 +1,5 @@
 import { list } from "../../plan/util/index.ts";
-import { type ProgramMessage, reappliedAnnotation } from "../../program/supervisor.ts";
+import { type ProgramMessage, reappliedAnnotation, type SupervisorMessage } from "../../program/supervisor.ts";
 import { ExitError } from "../../system/errors.ts";
 import type { UpOptions } from "../engine.ts";
 import { liveEntry } from "../inventory/adopt.ts";
@@ -7,6 +7,7 @@ import { refusedExitCode } from "../inventory/data-guards.ts";
 import { keepClaims } from "../inventory/keep-claims.ts";
 import { isOurs } from "../inventory/stack-home.ts";
 import { annotationsOf } from "../kubernetes/live-fields.ts";
+import { replaceFailed } from "../planner/failed-jobs.ts";
 import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
 import type { Session } from "../session/session.ts";
 import { type CheckedStack, checkStack, findWorkloads, type PulumiRun } from "./check-stack.ts";
@@ -14,8 +15,8 @@ import { reportChecks, rolloutOf, supervise } from "./supervise.ts";
 
 /** The program of a plain `pulumi up` or `preview`, which waits for its checks before it declares an object. */
 export interface RunningProgram extends PulumiRun {
-  /** Lets it continue. @param reapplied the values of `reappliedAnnotation`, by `KIND/NAME` */
-  readonly proceed: (reapplied: Readonly<Record<string, string>>) => void;
+  /** Sends it a message that it waits for. */
+  readonly proceed: (message: SupervisorMessage) => void;
   readonly messages: AsyncIterable<ProgramMessage>;
 }
 
@@ -26,7 +27,7 @@ export async function checkProgram(session: Session, program: RunningProgram): P
   const checked = await checkStack(session, program);
   refuseTransfers(checked);
   await reportChecks(session, checked);
-  program.proceed(reappliedOf(checked));
+  program.proceed({ passed: reappliedOf(checked) });
 }
 
 /** Checks the run of a program, lets it continue, and ends it as quorum's own `up` of the Pulumi CLI. */
@@ -38,8 +39,9 @@ export async function superviseProgram(
   await using checked = await checkStack(session, program);
   refuseTransfers(checked);
   await supervise(session, checked, async () => {
-    program.proceed(reappliedOf(checked));
-    for await (const { images, declared } of program.messages) {
+    program.proceed({ passed: reappliedOf(checked), reruns: checked.cluster?.plan.reruns?.map(({ name }) => name) });
+    for await (const { images, job, declared } of program.messages) {
+      if (job !== undefined) program.proceed({ started: await startAgain(session, checked, job as KubeObject) });
       if (images !== undefined) await onRollout?.(rolloutOf(checked, images));
       if (declared === undefined) continue;
       await keepRemovedClaims(session, checked, new Set(declared));
@@ -47,6 +49,19 @@ export async function superviseProgram(
     }
     return { failure: "pulumi up has failed" };
   });
+}
+
+/**
+ * Starts a failed job again, before Pulumi updates its Job and waits for it. To replace the Job itself, Pulumi would first delete the
+ * services that wait for it. A Job with a new name needs no help.
+ *
+ * @returns the name of the Job
+ */
+async function startAgain({ timeoutSeconds }: Session, { cluster }: CheckedStack, job: KubeObject): Promise<string> {
+  const rerun = cluster?.plan.reruns?.find(({ failed }) => failed.metadata.name === job.metadata.name);
+  if (cluster !== undefined && rerun !== undefined)
+    await replaceFailed(cluster.kubectl, rerun.failed, job, timeoutSeconds);
+  return job.metadata.name;
 }
 
 /** A program cannot tell whether `--target` includes the new workload, so it must not stop the old one. */

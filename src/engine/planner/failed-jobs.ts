@@ -1,0 +1,104 @@
+import { jobLabel } from "../../plan/jobs/index.ts";
+import { withoutKeys } from "../../plan/util/index.ts";
+import { appliersOf } from "../inventory/adopt.ts";
+import { isForbidden, type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
+import { servingKinds, specOf, templateOf, trueCondition } from "../kubernetes/live-fields.ts";
+import { getItems } from "../kubernetes/read-objects.ts";
+import { newestFirst } from "../kubernetes/workload-pods.ts";
+import { diffObjects } from "../runtime/object-diff.ts";
+import { type DesiredObject, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
+import { unknown } from "../runtime/registration.ts";
+import { fillUnknowns, type ObjectChange } from "./changes.ts";
+import { referredObjects } from "./choose-targets.ts";
+import { appOfPolicy } from "./connection-lines.ts";
+import { withoutGeneratedFields } from "./one-off.ts";
+
+/** A one-off job that has failed with other settings than it has now. Its Job is immutable, so it is deleted and created again. */
+export interface Rerun {
+  /** Its name in `quorum:jobs`. */
+  readonly name: string;
+  readonly failed: KubeObject;
+  readonly desired: DesiredObject;
+}
+
+/**
+ * The failed jobs of a plan that run again. A Job's name only changes with what it executes, so that one that has succeeded is not
+ * repeated for a new permission or another node. For one that has failed, any change may be the fix.
+ */
+export async function findReruns(kubectl: Kubectl, changes: readonly ObjectChange[]): Promise<Rerun[]> {
+  const found = changes.map(async ({ desired, live }): Promise<Rerun[]> => {
+    const { object } = desired;
+    const name = object.metadata.labels?.[jobLabel];
+    // A rollback suspends Jobs.
+    if (object.kind !== "Job" || name === undefined || specOf(object).suspend === true) return [];
+    const failed = live ?? (await unnamedJob(kubectl, object, name));
+    if (failed === undefined || trueCondition(failed, "Failed") === undefined) return [];
+    const hasChanged = settingChanges(object, changes).length > 0 || (await differs(kubectl, object, failed));
+    return hasChanged ? [{ name, failed, desired }] : [];
+  });
+  return (await Promise.all(found)).flat();
+}
+
+/** The checks for Pulumi's engine build no image, and so do not know the name of a Job that uses one. */
+async function unnamedJob(kubectl: Kubectl, { metadata }: KubeObject, job: string): Promise<KubeObject | undefined> {
+  if (metadata.name !== `${job}-after-up`) return undefined;
+  const args = ["jobs", "-n", metadata.namespace ?? "default", "-l", `${jobLabel}=${job}`, "--show-managed-fields"];
+  // After a failed deployment, the Job that succeeded before it still exists.
+  return newestFirst(await getItems(kubectl, args))[0];
+}
+
+/** The changes of a job's settings that are not in its Job: its permissions, its allowed connections, and what its pods read. */
+export function settingChanges(job: KubeObject, changes: readonly ObjectChange[]): ObjectChange[] {
+  const name = job.metadata.labels?.[jobLabel];
+  const account = templateOf(job).spec?.serviceAccountName;
+  const referred = new Set(referredObjects(job).map(keyOf));
+  const hasAsPeer = (object: KubeObject | undefined) =>
+    [`"app":"${name}"`, `/sa/${account}"`].some((peer) => JSON.stringify(specOf(object)).includes(peer));
+  return changes.filter(({ action, fields, object, live, desired }) => {
+    const { kind, metadata } = object;
+    if (action !== "create" && fields.every(({ to }) => to === unknown)) return false;
+    if (servingKinds.has(kind) || kind === "Job" || kind === "CronJob") return false;
+    const app = metadata.namespace === job.metadata.namespace && (metadata.labels?.["app"] ?? appOfPolicy(object));
+    // With `like`, a job has the account of a service.
+    const isOwn = app === name || (kind.startsWith("Role") && app === account);
+    return isOwn || referred.has(desired.key) || (hasAsPeer(object) && !hasAsPeer(live));
+  });
+}
+
+/** Compares with a dry run under another name, which has the API server's defaults, and no field of the failed Job. */
+async function differs(kubectl: Kubectl, desired: KubeObject, failed: KubeObject): Promise<boolean> {
+  const comparable = (job: KubeObject) => ({ ...failed, spec: withoutKeys(withoutGeneratedFields(job), "suspend") });
+  const filled = fillUnknowns(desired, failed) as KubeObject;
+  const trial = { ...filled, metadata: { ...filled.metadata, name: `${failed.metadata.name}-dry` } };
+  try {
+    const [outcome = failed] = await kubectl.apply([trial], { dryRun: true });
+    return diffObjects(comparable(failed), comparable(outcome)).length > 0;
+  } catch (error) {
+    if (!(error instanceof KubectlError)) throw error;
+    // An invalid Job differs from one that exists, and its creation reports the reason. A full quota says nothing.
+    return !isForbidden(error);
+  }
+}
+
+/** Deletes a failed Job with its pods, unless someone else has already started another one under its name. */
+export async function deleteFailed(kubectl: Kubectl, failed: KubeObject, timeoutSeconds: number): Promise<void> {
+  const { name, namespace, uid } = failed.metadata;
+  const options = { apiVersion: "v1", kind: "DeleteOptions", propagationPolicy: "Foreground", preconditions: { uid } };
+  const path = `/apis/batch/v1/namespaces/${namespace}/jobs/${name}`;
+  await kubectl.call(["delete", "--raw", path, "-f", "-"], { input: JSON.stringify(options) }).catch((error) => {
+    if (!(error instanceof KubectlError) || !/Conflict|NotFound/.test(error.message)) throw error;
+  });
+  await kubectl.waitUntilGone([identityOf(failed)], timeoutSeconds);
+}
+
+/** Creates a Job in place of a failed one. It keeps the field manager, so that the engine or GitOps tool can still update it. */
+export async function replaceFailed(
+  kubectl: Kubectl,
+  failed: KubeObject,
+  job: KubeObject,
+  timeoutSeconds: number,
+): Promise<void> {
+  await deleteFailed(kubectl, failed, timeoutSeconds);
+  const [manager = "quorum"] = appliersOf(failed);
+  await kubectl.apply([job], { dryRun: false, manager });
+}
