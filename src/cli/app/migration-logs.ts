@@ -15,9 +15,22 @@ const drainMilliseconds = 3000;
 const hasEnded = (pod: KubeObject): boolean => ["Succeeded", "Failed"].includes(statusOf(pod).phase ?? "");
 
 /** Shows the logs of the jobs with `before` that run during a deployment, whichever engine starts them. */
-export async function withMigrationLogs<Result>({ stack, log }: Run, deploy: () => Promise<Result>): Promise<Result> {
-  const config = stack.config();
-  const jobs = membersOf(config).filter(({ name, kind }) => kind === "job" && config.jobs[name]?.before.length);
+export function withMigrationLogs<Result>(run: Run, deploy: () => Promise<Result>): Promise<Result> {
+  const migrations = Object.entries(run.stack.config().jobs).filter(([, { before }]) => before.length > 0);
+  return withJobLogs(
+    run,
+    migrations.map(([name]) => name),
+    deploy,
+  );
+}
+
+/** Shows the logs of these jobs while a deployment runs them. */
+export async function withJobLogs<Result>(
+  { stack, log }: Run,
+  names: readonly string[],
+  deploy: () => Promise<Result>,
+): Promise<Result> {
+  const jobs = membersOf(stack.config()).filter(({ name, kind }) => kind === "job" && names.includes(name));
   if (jobs.length === 0) return deploy();
   let logs: PodLogs | undefined;
   /** Pods of earlier deployments. */

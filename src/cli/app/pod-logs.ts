@@ -57,9 +57,10 @@ export class PodLogs {
    * Prints the present logs in the order of their times, with the previous run of a container that was restarted.
    *
    * @param tail lines of each run; -1 for all
+   * @param kept lines of pods that are deleted
    * @returns the number of lines
    */
-  async printPresent(members: readonly LiveMember[], tail: number): Promise<number> {
+  async printPresent(members: readonly LiveMember[], tail: number, kept: readonly LogLine[] = []): Promise<number> {
     const read = async (source: Source) => {
       const { state, lastState, containerID } = source.status;
       if (state?.running === undefined) this.#complete.add(containerID);
@@ -74,7 +75,7 @@ export class PodLogs {
       const [parse, ...texts] = await Promise.all([this.#parserOf(source), ...runs]);
       return texts.flatMap((text) => text.split("\n")).flatMap((line) => parse(line) ?? []);
     };
-    const lines = (await mapLimited(sourcesOf(members), readsAtATime, read)).flat();
+    const lines = [...kept, ...(await mapLimited(sourcesOf(members), readsAtATime, read)).flat()];
     for (const line of lines.sort((a, b) => (a.time < b.time ? -1 : a.time > b.time ? 1 : 0)))
       this.#settings.print(line);
     return lines.length;

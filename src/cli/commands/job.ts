@@ -2,7 +2,9 @@ import type { Config } from "../../config/parse.ts";
 import { namespaceRoleOf } from "../../plan/calls/index.ts";
 import { valueAt } from "../../plan/util/index.ts";
 import { refuseUnfinishedClaims } from "../backup/unfinished-restore.ts";
-import { type JobRun, listJobs, runJob } from "../jobs/job-runs.ts";
+import { listJobs } from "../jobs/job-list.ts";
+import { runJob } from "../jobs/job-runs.ts";
+import type { JobRun } from "../jobs/live-runs.ts";
 import { openOwnStack } from "../open-cluster.ts";
 import { createRun } from "../run.ts";
 import { readVerb } from "../options/verbs.ts";
@@ -11,12 +13,13 @@ import { printLine } from "../output.ts";
 /** `npx quorum job list | run NAME`: the jobs of a stack. */
 export async function job(argv: string[]): Promise<number> {
   const { verb, target, options } = readVerb("job", argv);
-  const { config, kubectl } = await openOwnStack(createRun(options).stack);
+  const command = createRun(options);
+  const { config, kubectl } = await openOwnStack(command.stack);
   const run: JobRun = {
     kubectl,
     jobs: config.jobs,
     namespaces: config.namespaces,
-    timeoutSeconds: options.timeoutSeconds,
+    timeoutSeconds: options.hasTimeout === true ? options.timeoutSeconds : undefined,
     log: printLine,
     now: () => new Date(),
   };
@@ -25,7 +28,9 @@ export async function job(argv: string[]): Promise<number> {
     return 0;
   }
   await refuseUnfinishedClaims(kubectl, config, options.stack, claimsOf(config, target));
-  return runJob(run, target);
+  return runJob(run, target, async (failed) =>
+    (await import("../jobs/deploy-job.ts")).deployChangedJob(command, kubectl, target, failed),
+  );
 }
 
 /** The claims that a job mounts, as `NAMESPACE/NAME`. */

@@ -1,7 +1,9 @@
+import { keptLines } from "../../engine/diagnosis/job-failure.ts";
+import { isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { interrupt } from "../../system/process.ts";
 import { followMembers, linePrinter } from "../app/follow-logs.ts";
-import { readMembers, selectMembers } from "../app/live-app.ts";
+import { type Member, readMembers, selectMembers } from "../app/live-app.ts";
 import { type LogLine, PodLogs } from "../app/pod-logs.ts";
 import { openOwnStack } from "../open-cluster.ts";
 import { readWords } from "../options/options.ts";
@@ -20,7 +22,15 @@ export async function logs(argv: string[]): Promise<number> {
   const members = selectMembers(config, words);
   const print = options.json ? (line: LogLine) => printLine(JSON.stringify(line)) : linePrinter(printLine, members);
   using podLogs = new PodLogs({ kubectl, print, since, showsUnmasked: true });
-  const printed = await podLogs.printPresent(await readMembers(kubectl, members, "pods"), tail);
+  const [live, kept] = await Promise.all([
+    readMembers(kubectl, members, "pods"),
+    linesOfStoppedRuns(kubectl, members, tail),
+  ]);
+  const printed = await podLogs.printPresent(
+    live,
+    tail,
+    kept.filter(({ time }) => since === undefined || new Date(time) >= since),
+  );
   if (options.follow !== true) {
     const store = config.monitoring.victoriaLogs.enabled ? "victoriaLogs" : config.monitoring.loki.enabled && "grafana";
     const older =
@@ -34,6 +44,25 @@ export async function logs(argv: string[]): Promise<number> {
     if (!(error instanceof Interrupted)) throw error;
   });
   return 0;
+}
+
+/** The last lines that `job run` has kept of runs whose pods were deleted at their deadline. */
+async function linesOfStoppedRuns(kubectl: Kubectl, members: readonly Member[], tail: number): Promise<LogLine[]> {
+  const jobs = await readMembers(
+    kubectl,
+    members.filter(({ kind }) => kind === "job"),
+    "jobs",
+  ).catch((error: unknown) => {
+    if (!isForbidden(error)) throw error;
+    return [];
+  });
+  return jobs.flatMap(({ name, workloads }) =>
+    workloads.flatMap((job) =>
+      keptLines(job)
+        .slice(tail === -1 ? 0 : -tail)
+        .map((line) => ({ source: name, ...line })),
+    ),
+  );
 }
 
 function timeBefore(duration: string): Date {

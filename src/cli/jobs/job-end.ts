@@ -68,7 +68,7 @@ export function conditionsOf(object: KubeObject): string[] {
   return conditions.filter(({ status }) => status === "True").map(({ type }) => type);
 }
 
-export function newestOf(objects: readonly KubeObject[]): KubeObject | undefined {
+function newestOf(objects: readonly KubeObject[]): KubeObject | undefined {
   return newestFirst(objects)[0];
 }
 

@@ -38,7 +38,7 @@ export const optionTable = {
   timeout: {
     type: "string",
     value: "SECONDS",
-    help: "timeout for resources to become ready or to be deleted (default: 300, or what probes.startupSeconds needs)",
+    help: "timeout for resources to become ready or to be deleted (default: 300, or what probes.startupSeconds needs; for job run, the job's deadline)",
   },
   compile: {
     type: "boolean",

@@ -59,6 +59,8 @@ export interface LiveStatus {
   readonly currentRevision?: string;
   readonly updateRevision?: string;
   readonly completionTime?: string;
+  /** The running Jobs of a CronJob. */
+  readonly active?: readonly object[];
   readonly lastScheduleTime?: string;
   readonly lastSuccessfulTime?: string;
   readonly nodeInfo?: { readonly kubeletVersion: string };

@@ -1,0 +1,145 @@
+import { EventEmitter } from "node:events";
+import { PassThrough } from "node:stream";
+import { setImmediate as turn } from "node:timers/promises";
+import { type Kubectl, KubectlError } from "../../../src/engine/kubernetes/kubectl.ts";
+import { specOf, statusOf } from "../../../src/engine/kubernetes/live-fields.ts";
+import type { KubeObject, ObjectIdentity } from "../../../src/engine/runtime/objects.ts";
+import { isMapping } from "../../../src/plan/util/index.ts";
+import { object } from "../../support/engine-objects.ts";
+
+const labels = { "quorum.dev/job": "wake" };
+const template = { spec: { restartPolicy: "Never", containers: [{ name: "wake" }] } };
+
+function merged(before: unknown, patch: unknown): unknown {
+  if (!isMapping(before) || !isMapping(patch)) return patch;
+  return {
+    ...before,
+    ...Object.fromEntries(Object.entries(patch).map(([key, value]) => [key, merged(before[key], value)])),
+  };
+}
+
+/** An API server with the CronJob `wake`, and those rules of its controller that concern concurrent runs. */
+export class JobCluster {
+  objects: KubeObject[] = [];
+  /** The log of each pod. */
+  readonly logs = new Map<string, string[]>();
+  /** The largest number of Jobs that could have had pods at the same time. */
+  mostRunning = 0;
+  /** The turns of the event loop that a request takes. */
+  delay: () => number = () => 0;
+  /** Requests with this argument are forbidden. */
+  forbidden: string | undefined;
+  #version = 0;
+
+  constructor(spec: object = {}) {
+    const jobTemplate = { metadata: { labels }, spec: { activeDeadlineSeconds: 600, template } };
+    this.#put(
+      object("CronJob", "wake", { metadata: { labels }, spec: { concurrencyPolicy: "Forbid", jobTemplate, ...spec } }),
+    );
+  }
+
+  get jobs(): KubeObject[] {
+    return this.objects.filter(({ kind }) => kind === "Job");
+  }
+
+  get running(): KubeObject[] {
+    return this.jobs.filter((job) => specOf(job)["parallelism"] !== 0 && statusOf(job).conditions === undefined);
+  }
+
+  /** A scheduled run is due. With `Forbid`, the controller only looks at the Jobs in the CronJob's status. */
+  schedule(): void {
+    const { active = [] } = statusOf(this.#find("cronjob", "wake"));
+    if ((active as ObjectIdentity[]).some(({ name }) => this.#find("job", name) !== undefined)) return;
+    this.#put(object("Job", "wake-1", { metadata: { labels }, spec: { template } }));
+    this.change("cronjob", "wake", { status: { active: [{ name: "wake-1" }] } });
+  }
+
+  addPod(job: string, name: string, log: readonly string[], exitCode?: number): void {
+    const state = exitCode === undefined ? { running: {} } : { terminated: { exitCode } };
+    const phase = exitCode === undefined ? "Running" : exitCode === 0 ? "Succeeded" : "Failed";
+    const own = { "batch.kubernetes.io/controller-uid": job, "batch.kubernetes.io/job-name": job };
+    const status = { phase, containerStatuses: [{ name: "wake", containerID: name, state }] };
+    this.#put(object("Pod", name, { metadata: { labels: own }, spec: template.spec, status }));
+    this.logs.set(
+      name,
+      log.map((text, index) => `2026-11-23T00:00:${10 + this.logs.size}.${index}Z ${text}`),
+    );
+  }
+
+  end(job: string, type: "Complete" | "Failed", reason?: string): void {
+    this.change("job", job, { status: { conditions: [{ type, status: "True", reason }] } });
+  }
+
+  change(kind: string, name: string, patch: object): KubeObject {
+    return this.#put(merged(this.#find(kind, name), patch) as KubeObject);
+  }
+
+  delete(name: string): void {
+    this.objects = this.objects.filter(({ metadata }) => metadata.name !== name);
+  }
+
+  get kubectl(): Kubectl {
+    const call = async (args: readonly string[], { input = "{}" } = {}) => {
+      for (let turns = this.delay(); turns >= 0; turns--) await turn();
+      if (args.includes(this.forbidden ?? "")) throw new KubectlError(["Error from server (Forbidden)"]);
+      return args[0] === "logs" ? this.#log(args) : (JSON.stringify(this.#respond(args, input)) ?? "");
+    };
+    const start = (args: readonly string[]) => {
+      const child = Object.assign(new EventEmitter(), {
+        stdout: new PassThrough(),
+        stderr: new PassThrough(),
+        kill: () => true,
+      });
+      child.stdout.end(this.#log(args)).on("end", () => child.emit("close", 0));
+      return child;
+    };
+    const remove = (all: readonly ObjectIdentity[]) =>
+      Promise.all(all.map(({ name }) => call(["delete", "job", name])));
+    return { call, start, remove } as unknown as Kubectl;
+  }
+
+  #log([, pod = ""]: readonly string[]): string {
+    return (this.logs.get(pod) ?? []).map((line) => `${line}\n`).join("");
+  }
+
+  #respond(args: readonly string[], input: string): unknown {
+    const [verb, kind = "", name = ""] = args;
+    const option = (flag: string) => args.find((_, index) => args[index - 1] === flag);
+    if (verb === "delete") return this.delete(name);
+    if (verb === "create") {
+      const job = JSON.parse(input) as KubeObject;
+      if (this.#find("job", job.metadata.name)) throw new KubectlError(["Error from server (AlreadyExists)"]);
+      return this.#put(job);
+    }
+    if (verb === "patch") {
+      const patch = JSON.parse(option("-p") ?? "") as Partial<KubeObject>;
+      const version = this.#find(kind, name)?.metadata["resourceVersion"];
+      if ((patch.metadata?.["resourceVersion"] ?? version) !== version)
+        throw new KubectlError(["Error from server (Conflict)"]);
+      return this.change(kind, name, patch);
+    }
+    if (!name.startsWith("-")) return this.#find(kind, name);
+    const [label, value] = option("-l")?.split("=") ?? [];
+    const isSelected = ({ metadata }: KubeObject) => label === undefined || metadata.labels?.[label] === value;
+    return { items: this.objects.filter((each) => `${each.kind.toLowerCase()}s` === kind && isSelected(each)) };
+  }
+
+  #find(kind: string, name: string): KubeObject | undefined {
+    return this.objects.find((each) => each.kind.toLowerCase() === kind && each.metadata.name === name);
+  }
+
+  #put(given: KubeObject): KubeObject {
+    const resourceVersion = String(++this.#version).padStart(4, "0");
+    const metadata = {
+      creationTimestamp: resourceVersion,
+      ...given.metadata,
+      namespace: "apps",
+      uid: given.metadata.name,
+      resourceVersion,
+    };
+    this.delete(metadata.name);
+    this.objects.push({ ...given, metadata });
+    this.mostRunning = Math.max(this.mostRunning, this.running.length);
+    return { ...given, metadata };
+  }
+}
