@@ -1,4 +1,5 @@
 import { slowStartSeconds } from "../plan/services/index.ts";
+import { callRouteWarnings } from "../plan/jobs/index.ts";
 import { z } from "zod";
 import { isMapping, mapOf, mapValues, type Problem } from "../plan/util/index.ts";
 import type { Mapping } from "../plan/objects/index.ts";
@@ -6,6 +7,7 @@ import { completeJob, completeService, type Job, type Service } from "./complete
 import { knownImages } from "./read-known-images.ts";
 import { accountOwner, inheritFrom } from "./inherit.ts";
 import { staleMigrationWarnings } from "./inherited-version.ts";
+import { withRetries } from "./job-retries.ts";
 import type { EditionDefaults } from "./schema/editions.ts";
 import { sections } from "./schema/sections.ts";
 import { jobName, jobSchema } from "./schema/jobs.ts";
@@ -68,11 +70,12 @@ export function readApplications(
     const owner = defaults.inheritsAccess ? accountOwner(mapOf(raw[section])[name], mapOf(given)) : undefined;
     return owner === undefined ? item : { ...item, serviceAccount: { name: owner, hasToken: false } };
   };
-  // A failed migration rarely succeeds unchanged, and may have done half of its work.
-  const withRetries = (name: string, job: Job): Job =>
-    defaults.retriesMigrations || job.before.length === 0 || "backoffLimit" in mapOf(mapOf(raw["jobs"])[name])
-      ? job
-      : { ...job, backoffLimit: 0 };
+  const withOwnRetries = (name: string, item: Job): Job => {
+    const [key, own] = [`quorum:jobs.${name}`, mapOf(mapOf(wholeJobs)[name])];
+    const { job, warnings } = withRetries(key, item, own, defaults);
+    warn([...warnings, ...callRouteWarnings(key, job, services, "callTimeoutSeconds" in own)]);
+    return job;
+  };
   const isBuilt = (name: string) => builds.includes(name);
   return {
     services: mapValues(services, (item, name) =>
@@ -82,7 +85,7 @@ export function readApplications(
         withProgress(withClientsInMesh(completeService(item, known, isBuilt), defaults), defaults),
       ),
     ),
-    jobs: mapValues(jobs, (item, name) => withAccount("jobs", name, withRetries(name, completeJob(item)))),
+    jobs: mapValues(jobs, (item, name) => withAccount("jobs", name, withOwnRetries(name, completeJob(item)))),
   };
 }
 

@@ -94,7 +94,10 @@ export function completeNamespaces(given: z.infer<typeof namespacesSchema>) {
 
 export type NamespaceNames = ReturnType<typeof completeNamespaces>;
 export type Service = ReturnType<typeof completeService>;
-export type Job = ReturnType<typeof completeJob>;
+export type Job = ReturnType<typeof completeJob> & {
+  /** Whether `callRetries` only counts for requests that did not reach the service. */
+  readonly callsOnce?: boolean;
+};
 
 /** Only the default namespace of services is in the mesh. */
 function inMesh({ mesh, podSecurity }: Pick<GivenJob, "mesh" | "podSecurity">): boolean | undefined {

@@ -26,8 +26,12 @@ export const jobSchema = mapping({
     .describe(
       "Service and path of a GET request; the job fails unless the response is 2xx. It is created once that service is ready.",
     ),
-  callTimeoutSeconds: integer(1, 3600, 10).default(10).describe("Timeout of a request."),
-  callRetries: integer(0, 10, 3).default(3).describe("Maximum number of retries, with exponential backoff."),
+  callTimeoutSeconds: integer(1, 3600, 10).default(10).describe("Timeout of a request, until the end of its response."),
+  callRetries: integer(0, 10, 3)
+    .default(3)
+    .describe(
+      "Maximum number of retries, with exponential backoff. From edition 4 on, a request that may have reached the service is only retried if this key is set.",
+    ),
   image: imageName.optional().describe("Image to run instead of a request."),
   ...processKeys,
   placement: mapping(nodes).prefault({}).describe("Node selection of its pods."),
@@ -65,7 +69,7 @@ export const jobSchema = mapping({
   backoffLimit: integer(0, 20, 3)
     .default(3)
     .describe(
-      "Number of pod failures after which a run has failed. From edition 3 on, the default with `before` is 0.",
+      "Number of pod failures after which a run has failed. From edition 3 on, the default with `before` is 0, and from edition 4 on also with `call`.",
     ),
   ttlSeconds: integer(0, 31_536_000, 86_400)
     .optional()

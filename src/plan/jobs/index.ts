@@ -10,3 +10,4 @@ export {
   showRun,
   timeZoneProblem,
 } from "./schedule.ts";
+export { callRouteWarnings } from "./call-warnings.ts";

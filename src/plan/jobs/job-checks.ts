@@ -23,6 +23,7 @@ export interface CheckedJob
     > {
   readonly calls?: readonly Call[] | undefined;
   readonly env: Readonly<Record<string, string>>;
+  readonly callsOnce?: boolean;
   readonly completionMode?: string | undefined;
 }
 
@@ -182,7 +183,9 @@ export function scheduleTextProblems(
 }
 
 function deadlineProblems(key: string, job: CheckedJob): Problem[] {
-  const longest = maxCallSeconds(job.callTimeoutSeconds, job.callRetries);
+  // A request that is not sent fails long before its timeout.
+  const retries = job.callsOnce === true ? 0 : job.callRetries;
+  const longest = maxCallSeconds(job.callTimeoutSeconds, retries);
   return problemsBelow(key, [
     job.schedule === undefined &&
       job.ttlSeconds !== undefined &&
@@ -199,8 +202,8 @@ function deadlineProblems(key: string, job: CheckedJob): Problem[] {
         "activeDeadlineSeconds",
         {
           value: job.activeDeadlineSeconds,
-          rule: `a request with ${job.callRetries} retries of ${job.callTimeoutSeconds} s each and their backoff takes up to ${longest} s`,
-          fix: "set it to at least that, or reduce callRetries or callTimeoutSeconds",
+          rule: `a request ${retries === 0 ? "" : `with ${retries} retries of ${job.callTimeoutSeconds} s each and their backoff `}takes up to ${longest} s`,
+          fix: `set it to at least that, or reduce ${retries === 0 ? "" : "callRetries or "}callTimeoutSeconds`,
         },
       ],
   ]);

@@ -28,14 +28,17 @@ export interface CallSettings {
   readonly url: string;
   readonly timeoutSeconds: number;
   readonly retries: number;
+  /** Whether only requests that did not reach the service are retried. @default false */
+  readonly onlyUnsent?: boolean | undefined;
 }
 
 /** Environment of components/programs/call.mjs. */
-export function callEnvironment({ url, timeoutSeconds, retries }: CallSettings): Record<string, string> {
+export function callEnvironment({ url, timeoutSeconds, retries, onlyUnsent }: CallSettings): Record<string, string> {
   return {
     CALL_URL: url,
     CALL_TIMEOUT_SECONDS: String(timeoutSeconds),
     CALL_RETRIES: String(retries),
+    ...(onlyUnsent === true && { CALL_ONLY_UNSENT: "true" }),
     CALL_PAUSE_SECONDS: "1",
     CALL_LONGEST_PAUSE_SECONDS: String(maxPauseSeconds),
   };

@@ -25,12 +25,13 @@ async function serve(listener: RequestListener): Promise<string> {
 
 async function call(
   url: string,
-  { retries = 2, timeoutSeconds = hangMillis / 1000 } = {},
+  { retries = 2, timeoutSeconds = hangMillis / 1000, onlyUnsent = false } = {},
 ): Promise<{ code: number; lines: string[] }> {
   const env = {
     CALL_URL: url,
     CALL_TIMEOUT_SECONDS: String(timeoutSeconds),
     CALL_RETRIES: String(retries),
+    CALL_ONLY_UNSENT: String(onlyUnsent),
     CALL_PAUSE_SECONDS: "0.02",
     CALL_LONGEST_PAUSE_SECONDS: "0.03",
   };
@@ -112,5 +113,49 @@ describe("a job's HTTP call", () => {
     expect(refused.code).toBe(1);
     expect(refused.lines).toHaveLength(2);
     expect(refused.lines[0]).toMatch(/ECONNREFUSED/);
+  });
+});
+
+describe("a call that is only retried if it was not sent", () => {
+  const unconnected =
+    "upstream connect error or disconnect/reset before headers. reset reason: remote connection failure";
+  const fromEnvoy =
+    (body: string, headers = {}): RequestListener =>
+    (_request, response) =>
+      response.writeHead(503, { server: "envoy", ...headers }).end(body);
+
+  it.each<[string, RequestListener, number]>([
+    ["a 500", (_request, response) => response.writeHead(500).end(), 1],
+    ["a reset", (request) => request.socket.resetAndDestroy(), 1],
+    ["half a body", (_request, response) => response.write("begun", () => response.destroy()), 1],
+    [
+      "a reset behind the sidecar",
+      fromEnvoy(unconnected.replace("remote connection failure", "connection termination")),
+      1,
+    ],
+    [
+      "the relayed error of the service's own call",
+      fromEnvoy(unconnected, { "x-envoy-upstream-service-time": "3" }),
+      1,
+    ],
+    ["a sidecar without a connection", fromEnvoy(unconnected), 3],
+    ["a sidecar without a pod to connect to", fromEnvoy("no healthy upstream"), 3],
+  ])("after %s", async (_, listener, expected) => {
+    let requests = 0;
+    const url = await serve((request, response) => {
+      requests++;
+      listener(request, response);
+    });
+    const { code, lines } = await call(url, { onlyUnsent: true });
+    expect({ code, requests }).toEqual({ code: 1, requests: expected });
+    expect(lines.at(-1)?.includes("so it is not repeated")).toBe(expected === 1);
+  });
+
+  it("after a refused connection", async () => {
+    const url = await serve(() => undefined);
+    servers[0]?.close();
+    expect((await call(url, { onlyUnsent: true })).lines).toEqual(
+      Array(3).fill(expect.stringContaining("ECONNREFUSED")),
+    );
   });
 });

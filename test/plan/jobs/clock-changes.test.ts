@@ -53,7 +53,6 @@ it("every schedule of a stack that has a time zone is checked, once", async () =
   writeFileSync(file, JSON.stringify({ apiVersion: "batch/v1", kind: "CronJob", metadata: { name: "report" }, spec }));
   await runProgram({
     ...dev,
-    edition: 4,
     services: { web: { image: "app", volumes: { a: volume("/a"), b: volume("/b") } } },
     jobs: { invoices: { ...times, image: "app" } },
     backup: {
