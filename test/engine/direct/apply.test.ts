@@ -183,3 +183,20 @@ describe("a StatefulSet that was removed from the program", () => {
     ]);
   });
 });
+
+test("a Service that selects a version is created before that is ready, but not changed", async () => {
+  const labels = { ...metadata.labels, version: "v1" };
+  const pods = desired({ ...web, metadata: { ...web.metadata, labels } });
+  const serviceFor = (selector: object) =>
+    object("Service", "web", { namespace: "apps", metadata, spec: { selector } });
+  const narrowed = serviceFor({ app: "web", version: "v1" });
+  const selectorDuring = async (existing: readonly KubeObject[]) => {
+    const cluster = new FakeCluster(existing);
+    cluster.onWrite = ({ objects }) => cluster.put(...objects);
+    const { message } = await up(cluster, [pods, desired(narrowed, { dependencies: [pods.urn] })], 20);
+    expect(message).toBe("still at it");
+    return cluster.objects.get(keyOf(identityOf(narrowed)))?.["spec"];
+  };
+  expect(await selectorDuring([])).toEqual({ selector: { app: "web", version: "v1" } });
+  expect(await selectorDuring([serviceFor({ app: "web" })])).toEqual({ selector: { app: "web" } });
+});
