@@ -152,7 +152,9 @@ export const listeningKeys = {
     ),
   ports: ports
     .optional()
-    .describe("All ports for other services, by name: `{ amqp: 5672, dns: 53/UDP }`, or `[]` for none."),
+    .describe(
+      "All ports for other services, by name: `{ amqp: 5672, dns: 53/UDP }`, or `[]` for none. In a mesh, a name that starts with http, http2, grpc or tcp declares the protocol.",
+    ),
   probes: probes
     .optional()
     .describe(

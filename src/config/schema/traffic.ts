@@ -108,7 +108,7 @@ export const connections = mapping({
   connectMillis: millis(1000).optional().describe("Timeout for opening a connection."),
   idleSeconds: integer(1, 86_400, 300)
     .optional()
-    .describe("Idle time after which a connection is closed. Default: 3600 (Envoy's own)."),
+    .describe("Idle time after which an HTTP or TCP connection is closed. Default: 3600 (Envoy's own)."),
 });
 
 /** Outlier detection: when a failing pod is temporarily ejected. */
