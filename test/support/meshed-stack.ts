@@ -3,17 +3,25 @@ import { objectsOf, runProgram } from "./run-program.ts";
 import { runnableSections, type Sections } from "./stack-sections.ts";
 
 /**
- * Traffic of every kind: weighted versions, a call with paths, locality weights, an external host, and an edge
+ * Traffic of every kind: versions with several ports or with `expose`, a call with paths, locality weights, an external host, and an edge
  * hostname.
  */
 const meshed: Sections = {
   services: {
     metricsdemo: { image: "app", role: "web", port: 8080, ingress: { hostname: "shop.example.com", tls: {} } },
-    svca: { image: "app", role: "svca", calls: [{ service: "svcb", methods: ["GET"], paths: ["/notify"] }] },
+    svca: {
+      image: "app",
+      role: "svca",
+      expose: { port: 9378 },
+      versions: { v1: {} },
+      route: { connections: { idleSeconds: 7200 } },
+      calls: [{ service: "svcb", methods: ["GET"], paths: ["/notify"] }],
+    },
     svcb: {
       image: "app",
       role: "svcb",
       calls: ["msgd", "bank", "shop", "vault", "queue"],
+      ports: { http: 8080, grpc: 9090, "tcp-feed": 9091, admin: 9092 },
       versions: { "v0.1": { weight: 50 }, "v0.2": { weight: 50 } },
       route: { locality: { "eu/a": { "eu/a": 80, "eu/b": 20 }, us: { "*": 100 } } },
     },
