@@ -53,9 +53,12 @@ export class NoResponseError extends Error {
   override readonly name = "NoResponseError";
 }
 
+/** Admission control answers "forbidden" too, but for the object, whoever sends it. So does validation for a field. */
+const objectRefusal = /denied (the )?request|violates PodSecurity|(exceeded|failed) quota|is invalid: /;
+
 /** Whether a request failed because the account lacks a permission. */
 export const isForbidden = (error: unknown): boolean =>
-  error instanceof KubectlError && /forbidden/i.test(error.message);
+  error instanceof KubectlError && /forbidden/i.test(error.message) && !objectRefusal.test(error.message);
 
 /** Maximum outage of the API: within this time another host takes over from a failed one, even on a busy machine. */
 const outageSeconds = 60;

@@ -3,7 +3,13 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { findCluster } from "../../../src/engine/session/find-cluster.ts";
-import { type KubectlTarget, Kubectl, KubectlError, LiveObjects } from "../../../src/engine/kubernetes/kubectl.ts";
+import {
+  isForbidden,
+  type KubectlTarget,
+  Kubectl,
+  KubectlError,
+  LiveObjects,
+} from "../../../src/engine/kubernetes/kubectl.ts";
 import { takeLock } from "../../../src/system/lock.ts";
 import { unknown } from "../../../src/engine/runtime/registration.ts";
 import { kubernetes, object, registration } from "../../support/engine-objects.ts";
@@ -250,4 +256,17 @@ describe("a stack's local lock", () => {
     const workspace = temporaryWorkspace({ ".quorum/dev.lock": content });
     takeLock(workspace, "dev")[Symbol.dispose]();
   });
+});
+
+test.each([
+  [`deployments.apps "web" is forbidden: User "ci" cannot patch resource "deployments" in API group "apps"`, true],
+  [
+    `deployments.apps "web" is forbidden: ValidatingAdmissionPolicy 'images' with binding 'images' denied request: no`,
+    false,
+  ],
+  [`(Forbidden): admission webhook "validate.kyverno.svc" denied the request: no`, false],
+  [`services "web" is forbidden: exceeded quota: apps, requested: services.loadbalancers=1`, false],
+  [`The StatefulSet "db" is invalid: spec: Forbidden: updates to statefulset spec are forbidden`, false],
+])("%s is a missing permission: %s", (line, expected) => {
+  expect(isForbidden(new KubectlError([line]))).toBe(expected);
 });
