@@ -5,6 +5,7 @@ import { uncalledServiceWarnings } from "../plan/connections/index.ts";
 import { hostKeyWarnings } from "../plan/control-plane/layout/index.ts";
 import { policyEnforcerWarnings, safeguardWarnings } from "../plan/platform/index.ts";
 import { formatProblem } from "../plan/util/index.ts";
+import { reverseProxyFindings } from "../plan/mesh/index.ts";
 import { trafficWarnings } from "../plan/mesh/routes/index.ts";
 import { alertSilence, backupSilence } from "../plan/monitoring/rules/index.ts";
 import { admissionWarnings } from "../plan/security/index.ts";
@@ -17,6 +18,7 @@ import type { StackConfig } from "./load-config.ts";
 
 /** Logs the settings that are valid, but probably unintended. */
 export function logWarnings(config: StackConfig): void {
+  const proxies = reverseProxyFindings(config);
   const warnings = [
     ...config.warnings,
     ...config.plainSecrets.map(formatProblem),
@@ -26,6 +28,7 @@ export function logWarnings(config: StackConfig): void {
     ...ignoredReplicaWarnings(config),
     ...scheduleWarnings(config),
     ...trafficWarnings(config),
+    ...proxies.warnings,
     ...ignoredAnnotationWarnings(config),
     ...missingAddonWarnings(config),
     ...admissionWarnings(config),
@@ -37,6 +40,10 @@ export function logWarnings(config: StackConfig): void {
     ...(runnerOf(pulumi.runtime.allConfig()) === "direct" ? [] : hostKeyWarnings(config.controlPlane)),
   ];
   for (const warning of warnings) void pulumi.log.warn(warning);
-  const hints = [...serviceHints(config.services, Object.keys(config.images.builds)), ...ingressHints(config)];
+  const hints = [
+    ...serviceHints(config.services, Object.keys(config.images.builds)),
+    ...ingressHints(config),
+    ...proxies.hints,
+  ];
   for (const hint of hints) void pulumi.log.info(hint);
 }

@@ -6,8 +6,10 @@ import { type Cause, secondsBetween, type ServiceNamespaces, type Subject, subje
 import { unansweredCauses } from "./connections.ts";
 import type { Evidence } from "./evidence.ts";
 import { exitCause, hasExited } from "./exits.ts";
+import { jobCause, wasStopped } from "./job-failure.ts";
 import { creationCause, podCause, waitingCause } from "./pending-pods.ts";
 import { unreadyCause } from "./probes.ts";
+import { refusedForwards } from "./sidecar.ts";
 
 /** What is wrong with a workload. */
 export interface Diagnosis {
@@ -49,14 +51,16 @@ export async function diagnose(workload: KubeObject, settings: DiagnosisSettings
   const own = podsOf(workload, settings.pods).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   const isReady = readinessOf(workload).ready;
   const live = own.filter((pod) => !["Failed", "Succeeded"].includes(statusOf(pod).phase ?? ""));
-  const suspects = own.filter((pod) => isSuspect(pod, isReady)).slice(0, podsToExamine);
+  // The exit code of a job's pod that was stopped says nothing.
+  const exited = workload.kind === "Job" && subject.key !== undefined ? own.filter((pod) => !wasStopped(pod)) : own;
+  const suspects = exited.filter((pod) => isSuspect(pod, isReady)).slice(0, podsToExamine);
   const examined = checksConnections && suspects.length === 0 ? live.slice(0, podsToExamine) : suspects;
   const found = await Promise.all(examined.map((pod) => causesOf(subject, pod, evidence)));
   const { replicas = 1 } = specOf(workload);
   const lacksPods = !isReady && (workload.kind === "Job" ? own : live).length < replicas;
   const isRefused = lacksPods || trueCondition(workload, "ReplicaFailure") !== undefined;
   const creation = isRefused ? await creationCause(subject, workload, since, evidence) : undefined;
-  const all = [...found.flat(), creation, await jobCause(subject, workload, found.flat(), evidence)];
+  const all = [...found.flat(), creation, await jobCause(subject, workload, own, found.flat(), evidence)];
   const causes = all.filter(
     (cause, index): cause is Cause => cause !== undefined && all.findIndex((each) => each?.id === cause.id) === index,
   );
@@ -114,7 +118,10 @@ async function causesOf(subject: Subject, pod: KubeObject, evidence: Evidence): 
     ),
   ]);
   const sockets = read === "later" ? undefined : read;
-  const calls = sockets === undefined ? [] : await unansweredCauses(subject, pod, sockets, evidence);
+  const calls = [
+    ...(sockets === undefined ? [] : await unansweredCauses(subject, pod, sockets, evidence)),
+    ...(reader !== undefined && reader.name === main ? await refusedForwards(pod, main, evidence) : []),
+  ];
   const causes = containers.map(async (status, index) => {
     // A process that waits for a connection has not got to its own port yet.
     const isUnready = !status.ready && running.includes(status) && calls.length === 0 && read !== "later";
@@ -133,25 +140,4 @@ async function causesOf(subject: Subject, pod: KubeObject, evidence: Evidence): 
       );
   });
   return [...calls, ...(await Promise.all(causes)).flat()];
-}
-
-/** Why a Job has failed, if its pods do not tell: those that ran too long are deleted. */
-async function jobCause(
-  subject: Subject,
-  job: KubeObject,
-  ofPods: readonly Cause[],
-  evidence: Evidence,
-): Promise<Cause | undefined> {
-  const failure = job.kind === "Job" ? trueCondition(job, "Failed") : undefined;
-  if (failure === undefined || (ofPods.length > 0 && failure.reason !== "DeadlineExceeded")) return undefined;
-  // The name of a pod has at most 58 characters of the Job's.
-  const warning = (await evidence.warnings(job.metadata.namespace)).find(
-    ({ involvedObject: { kind, name } }) => kind === "Pod" && name.startsWith(`${job.metadata.name}-`.slice(0, 58)),
-  );
-  const text =
-    failure.reason === "DeadlineExceeded" && subject.key !== undefined
-      ? `was stopped after ${String(specOf(job)["activeDeadlineSeconds"])} s; if it needs longer, raise ${subject.key}.activeDeadlineSeconds`
-      : `failed: ${failure.message ?? failure.reason ?? "no reason given"}`;
-  const hints = warning === undefined ? [] : [`the last warning about its pods: ${warning.message ?? warning.reason}`];
-  return { id: "job", state: "failed", text, hints };
 }

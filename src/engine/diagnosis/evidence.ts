@@ -75,6 +75,11 @@ export class Evidence {
     return lines;
   }
 
+  /** The end of a running container's log. Its secrets are not masked, so it must not be quoted. */
+  async currentLog(pod: KubeObject, container: string): Promise<string> {
+    return (await this.#onPod("logs", pod, ["-c", container, `--tail=${logLines}`]).catch(withoutAnswer)) ?? "";
+  }
+
   /**
    * The TCP sockets of a pod.
    *

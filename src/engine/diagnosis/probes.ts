@@ -3,6 +3,7 @@ import { type ContainerStatus, containerOf, type LiveContainer, type LiveProbe }
 import type { KubeObject } from "../runtime/objects.ts";
 import { type Cause, secondsBetween, settingOf, type Subject } from "./cause.ts";
 import { type Evidence, lastSeen } from "./evidence.ts";
+import { hasSidecar, reverseProxyFix, sidecarName } from "./sidecar.ts";
 import { isLoopback, showEnd, type Sockets } from "./sockets.ts";
 
 /** A process that has no port open after this time is reported as slow. */
@@ -29,28 +30,42 @@ export async function unreadyCause(
   sockets: Sockets | undefined,
   evidence: Evidence,
 ): Promise<Cause | undefined> {
+  const startedAt = state?.running?.startedAt;
+  const seconds = secondsBetween(startedAt);
+  if (name === sidecarName) {
+    const text = `is not ready after ${seconds} s; it needs its configuration from istiod, so see its log`;
+    return seconds < slowSeconds ? undefined : { id: "sidecar", state: "proxy not ready", text };
+  }
   const container = containerOf(pod, name);
   const isStarting = started !== true && container?.startupProbe !== undefined;
   const probe = isStarting ? container.startupProbe : container?.readinessProbe;
   const port = portOf(container, probe);
   const wrong = sockets && port !== undefined ? wrongListener(subject, container, port, sockets) : undefined;
   if (wrong !== undefined) return wrong;
-  const startedAt = state?.running?.startedAt;
-  const seconds = secondsBetween(startedAt);
   const isSlow = seconds >= Math.min(slowSeconds, isStarting ? probeSeconds(probe) / 2 : Infinity);
   const listens = sockets?.listening.some((end) => end.port === port);
   const failures = (await evidence.warningsOf(pod)).filter(
     (event) => /^(Startup|Readiness) probe/.test(event.message ?? "") && lastSeen(event) >= Date.parse(startedAt ?? ""),
   );
-  let [failure] = failures.map(({ message = "" }) => message).filter((message) => !message.includes("refused"));
+  // A sidecar reports a refused connection as 500.
+  const isRefused = (message: string) =>
+    message.includes("refused") ||
+    (hasSidecar(pod) && message.includes("statuscode: 500") && (probe?.httpGet === undefined || listens !== true));
+  let [failure] = failures
+    .filter(({ involvedObject }) => involvedObject.fieldPath?.endsWith(`{${name}}`) !== false)
+    .map(({ message = "" }) => message)
+    .filter((message) => !isRefused(message));
   // The kubelet drops a pod's events after the first 25, which a late listener has used up.
   if (failure === undefined && listens === true && port !== undefined && probe?.httpGet !== undefined) {
     const code = await evidence.probeAnswer(pod, port, probe.httpGet);
     if (code !== undefined && code >= 400) failure = `statuscode: ${code}`;
   }
   // Many servers answer 503, or slowly, until they have started.
-  if (failure !== undefined && (isSlow || !isStarting || /statuscode: 4|HTTP response to HTTPS/.test(failure)))
-    return { id: "probe", state: "fails its probe", text: failedProbe(subject, container, failure, probe) };
+  if (failure !== undefined && (isSlow || !isStarting || /statuscode: 4|HTTP response to HTTPS/.test(failure))) {
+    const text = failedProbe(subject, container, failure, probe);
+    const mayForward = hasSidecar(pod) && /statuscode: (426|502)/.test(failure);
+    return { id: "probe", state: "fails its probe", text, ...(mayForward && { hints: [reverseProxyFix] }) };
+  }
   if (!isSlow || port === undefined || listens === true) return undefined;
   if (!isStarting)
     return { id: "closed", state: "not listening", text: `does not listen on port ${port}; see its log` };
@@ -108,6 +123,8 @@ export function failedProbe(
   const path = probe?.httpGet?.path;
   const setting = settingOf(subject, isLiveness && path !== undefined ? "probes.livenessPath" : "probes", "its probes");
   const [, code] = /statuscode: (\d+)/.exec(event) ?? [];
+  // Only a sidecar answers with a status for a probe that is not HTTP.
+  if (code !== undefined && path === undefined) return `fails its probe; see its log, or correct ${setting}`;
   if (code?.startsWith("5")) return `answers ${code} at ${path}; see its log, or correct ${setting}`;
   if (code !== undefined)
     return `answers ${code} at ${path}; set ${setting} to a path that answers 200 without a login`;

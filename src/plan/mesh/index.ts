@@ -20,3 +20,4 @@ export { fieldsOfIstiod, rootPolicies, type RootTelemetry } from "./root-policie
 export { tracePorts } from "./trace-ports.ts";
 export { planTraffic, type TrafficPlan } from "./traffic.ts";
 export { permissivePorts } from "./authorization.ts";
+export { reverseProxyFindings } from "./reverse-proxies.ts";

@@ -19,6 +19,7 @@ interface Scene {
   /** Of the container `web`. */
   readonly state?: Fields;
   readonly container?: Fields;
+  readonly sidecar?: Fields;
   readonly pod?: Fields | false;
   readonly isTerminating?: boolean;
   readonly workload?: Fields;
@@ -55,7 +56,9 @@ async function linesOf(scene: Scene): Promise<string> {
   };
   const status = { phase: "Running", containerStatuses: state && [{ name: "web", ready: false, ...state }], ...pod };
   const metadata = { labels, creationTimestamp: ago(60), ...(scene.isTerminating && { deletionTimestamp: ago(1) }) };
-  const pods = pod === false ? [] : [inApps("Pod", "web-1", { metadata, spec: { containers: [main] }, status })];
+  const initContainers = scene.sidecar === undefined ? [] : [{ name: "istio-proxy", ...scene.sidecar }];
+  const pods =
+    pod === false ? [] : [inApps("Pod", "web-1", { metadata, spec: { containers: [main], initContainers }, status })];
   const lists: Readonly<Record<string, readonly unknown[]>> = {
     events: events.map((event) => ({
       involvedObject: { kind: "Pod", name: "web-1" },
@@ -368,4 +371,50 @@ test.each<[string, Scene]>([
   ["a claim that is being bound", { pod: unschedulable("pod has unbound immediate PersistentVolumeClaims") }],
 ])("has no line for %s", async (_, scene) => {
   expect(await linesOf(scene)).toBe("");
+});
+
+describe("a pod in the mesh", () => {
+  const accessLog = (response: string) =>
+    `127.0.0.6 - - [01/Mar/2026:12:00:00 +0000] "GET / HTTP/1.1" ${response} "-" "curl"`;
+  const lines = /`proxy_http_version 1.1;` and `proxy_set_header Host SERVICE;`/;
+  const failed = (code: number, container = "web") => ({
+    message: `Startup probe failed: HTTP probe failed with statuscode: ${code}`,
+    involvedObject: { kind: "Pod", name: "web-1", fieldPath: `spec.containers{${container}}` },
+  });
+  const listening = { state: runs(30), sockets: [listens("0.0.0.0", 8080)], sidecar: {} };
+
+  test("whose reverse proxy is refused by its sidecar gets the lines that nginx needs", async () => {
+    for (const response of ["426 16", "502 0"])
+      expect(await linesOf({ ...serving, sidecar: {}, log: accessLog(response) })).toMatch(lines);
+    const reset = (address: string) =>
+      `[error] 7#7: *8 recv() failed (104: Connection reset by peer) while reading response header from upstream, client: 127.0.0.6, server: , request: "GET / HTTP/1.1", upstream: "http://${address}:8000/"`;
+    expect(await linesOf({ ...serving, sidecar: {}, log: reset("10.96.0.7") })).toMatch(lines);
+    expect(await linesOf({ ...serving, sidecar: {}, log: reset("127.0.0.1") })).toBe("");
+    expect(await linesOf({ ...listening, events: [failed(502)] })).toMatch(lines);
+    // The error page of nginx itself, and a pod outside the mesh.
+    expect(await linesOf({ ...serving, sidecar: {}, log: accessLog("502 157") })).toBe("");
+    expect(await linesOf({ ...serving, log: accessLog("426 16") })).toBe("");
+  });
+
+  test("is diagnosed by its own probes, not by those of its sidecar", async () => {
+    const path = "/app-health/web/startupz";
+    const probed = (original: Fields) => ({
+      container: { startupProbe: { httpGet: { path, port: 15020 }, periodSeconds: 1, failureThreshold: 300 } },
+      sidecar: { env: [{ name: "ISTIO_KUBE_APP_PROBERS", value: JSON.stringify({ [path]: original }) }] },
+    });
+    const events = [failed(404, "istio-proxy"), failed(500)];
+    expect(await linesOf({ ...listening, ...probed({ tcpSocket: { port: 8080 } }), sockets: [], events })).toContain(
+      "does not listen on port 8080 yet",
+    );
+    expect(await linesOf({ ...listening, ...probed({ httpGet: { path: "/up", port: 8080 } }), events })).toContain(
+      "answers 500 at /up",
+    );
+    const starting = (seconds: number) => ({
+      sidecar: {},
+      events: [failed(500, "istio-proxy")],
+      pod: { phase: "Pending", initContainerStatuses: [{ name: "istio-proxy", ready: false, ...runs(seconds) }] },
+    });
+    expect(await linesOf(starting(10))).toBe("");
+    expect(await linesOf(starting(40))).toContain("(container istio-proxy) is not ready after 40 s");
+  });
 });
