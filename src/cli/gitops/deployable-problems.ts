@@ -75,7 +75,7 @@ export function pathProblems(files: readonly { readonly path: string }[]): strin
 }
 
 /** Warnings about features that only `up` supports. */
-export function deliveryWarnings({ services }: Config, tool: DeliveryTool): string[] {
+export function deliveryWarnings({ services, jobs }: Config, tool: DeliveryTool): string[] {
   const named = (is: (service: Config["services"][string]) => boolean) =>
     Object.keys(services).filter((name) => is(services[name] as Config["services"][string]));
   const rollback = named((service) => service.rollback);
@@ -90,5 +90,11 @@ export function deliveryWarnings({ services }: Config, tool: DeliveryTool): stri
           `${title} does not evaluate canary steps: check the metrics of ${list(canary)} yourself before you raise canary.at`,
         ]
       : []),
+    ...Object.entries(jobs)
+      .filter(([, { before }]) => before.length > 0)
+      .map(
+        ([name, { before }]) =>
+          `${title} does not wait for the job ${name} before it starts ${list(before)}, which only up does; deliver a migration one commit ahead, by quorum:jobs.${name}.image`,
+      ),
   ];
 }
