@@ -1,4 +1,5 @@
 import type { CallSettings } from "../../src/plan/jobs/index.ts";
+import { withoutKeys } from "../../src/plan/util/index.ts";
 
 /** The text of call.mjs in release 0.2.1. It never runs, and must not change. */
 const releasedScript =
@@ -8,8 +9,7 @@ const releasedScript =
  * What a call adds to the name of a one-off Job. Released names include the script of that time, and another name would send the request
  * again, so the name does not follow the script or newer settings.
  */
-export function namedCall(call: CallSettings | undefined): { readonly call?: CallSettings; readonly script?: string } {
+export function namedCall(call: CallSettings | undefined): { readonly call?: object; readonly script?: string } {
   if (call === undefined) return {};
-  const { onlyUnsent: _, ...settings } = call;
-  return { call: settings, script: releasedScript };
+  return { call: withoutKeys({ ...call }, "onlyUnsent"), script: releasedScript };
 }

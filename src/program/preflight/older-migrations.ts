@@ -51,7 +51,7 @@ export async function warnAboutOlderMigrations({ config, access, images }: Stack
     void pulumi.all([images.of(image), ...kept]).apply(([next = "", ...remaining]) => {
       if (ran.includes(next) || !running.includes(next) || remaining.includes(last)) return;
       void pulumi.log.warn(
-        `quorum:jobs.${name} last ran with ${last}, whose version is removed, and now runs with the older ${next} against that schema; if its migration cannot do that, keep the version with weight 0, or set quorum:jobs.${name}.image to ${last}`,
+        `quorum:jobs.${name} last ran with ${last}, whose version is removed, and now runs with the older ${next} against that schema; if its migration cannot do that, keep the version with weight 0, or set quorum:jobs.${name}.image to the removed one`,
       );
     });
   }
