@@ -53,7 +53,7 @@ export class NoResponseError extends Error {
   override readonly name = "NoResponseError";
 }
 
-/** Admission control answers "forbidden" too, but for the object, whoever sends it. So does validation for a field. */
+/** Admission control answers "forbidden" too, but for the object and not for the account. So does validation for a field. */
 const objectRefusal = /denied (the )?request|violates PodSecurity|(exceeded|failed) quota|is invalid: /;
 
 /** Whether a request failed because the account lacks a permission. */

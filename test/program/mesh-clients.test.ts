@@ -38,7 +38,7 @@ test.each([
   expect(warningsOf(web, traefik)).toEqual([]);
   const [route] = model.all("VirtualService") as Parameters<typeof livePercent>[1][];
   const canary = { service: "web", settings: { to: "v2" } } as Parameters<typeof livePercent>[0];
-  expect(livePercent(canary, route)).toBe(shares["v2:8080"] ?? 0);
+  expect(livePercent(canary, route)).toBe([0, 5, 50, 100][at]);
 });
 
 test("while Traefik replaces another controller, both have the canary, and one Ingress has the issuer", async () => {

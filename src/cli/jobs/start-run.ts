@@ -9,7 +9,7 @@ import { isActive, isHeld, type JobRun, patch, runsOf, titleOf } from "./live-ru
 
 /*
  * Kubernetes applies `concurrencyPolicy` only to the Jobs in the CronJob's `status.active`, and adds only its own. A manual run is
- * therefore created without pods, added to that list, and released once no other run is active. Whoever starts at the same moment sees
+ * therefore created without pods, added to that list, and released once no other run is active. Another start at the same moment sees
  * it, or is seen by it.
  */
 

@@ -96,7 +96,7 @@ function routeWarnings(key: string, service: Service, { controller }: Controller
   if (route === undefined) return [];
   const warning = (keys: readonly string[], where: string, fix: string) =>
     keys.length === 0 ? [] : [`${key}.route sets ${list(keys)}, without effect ${where}; ${fix}`];
-  // The service's own proxy keeps idle connections for that long too, whoever the client is.
+  // The service's own proxy keeps idle connections for that long too, for every client.
   const isKept = (route.connections?.idleSeconds ?? 0) > defaultIdleSeconds;
   const ofClients = routeKeys(route).filter((name) => !isKept || name !== "connections.idleSeconds");
   const ports = meshPortsOf(service);
