@@ -15,14 +15,15 @@ interface Deadline {
   readonly pod: Pick<k8s.types.input.core.v1.PodSpec, "activeDeadlineSeconds">;
 }
 
-/** The Job controller waits this long before it replaces the first failed pod. */
-const firstRetrySeconds = 10;
-const sigtermExitCode = 143;
+/** A pod's deadline counts from when a node accepts it, which an autoscaler may first have to create. */
+const schedulingSeconds = 120;
+/** Those of a process that SIGKILL or SIGTERM has ended. */
+const killedExitCodes = [137, 143];
 
 /**
  * At a Job's deadline Kubernetes deletes its pods with their logs, whereas a pod that reaches its own deadline stays. To keep the pod,
- * it gets the deadline, and the Job's follows when the pod has been killed, just before it would be retried. A process that SIGTERM ends
- * would be retried sooner, so its exit code fails the run.
+ * it gets the deadline, and the Job a later one, which ends pods that start late or never. Only its exit code tells the Job that a pod
+ * was stopped, and must not be retried.
  *
  * @param container the name of the main container
  */
@@ -31,8 +32,8 @@ export function deadlineOf(args: DeadlineArgs, container: string): Deadline {
   if (!keepsStoppedPods || pod.activeDeadlineSeconds !== undefined)
     return { job: { activeDeadlineSeconds, podFailurePolicy }, pod: {} };
   const grace = pod.terminationGracePeriodSeconds;
-  const stopSeconds = (typeof grace === "number" ? grace : podGraceSeconds) + firstRetrySeconds;
-  const onExitCodes = { containerName: container, operator: "In", values: [sigtermExitCode] };
+  const stopSeconds = (typeof grace === "number" ? grace : podGraceSeconds) + schedulingSeconds;
+  const onExitCodes = { containerName: container, operator: "In", values: killedExitCodes };
   return {
     job: {
       activeDeadlineSeconds: activeDeadlineSeconds + stopSeconds,

@@ -79,7 +79,7 @@ export interface JobArgs {
   readonly resources?: ResourceArgs;
   /** Seconds after which a run is stopped and counts as failed. @default 600 */
   readonly activeDeadlineSeconds?: number;
-  /** Whether a pod that is stopped at the deadline is kept, with its log. A pod that exits with code 143 is then not retried. @default false */
+  /** Whether a pod that is stopped at the deadline is kept, with its log. A pod that is killed, also for its memory, is then not retried. @default false */
   readonly keepsStoppedPods?: boolean | undefined;
   /** Retries after failed pods; after the last one the run counts as failed. @default 3 */
   readonly backoffLimit?: number;
