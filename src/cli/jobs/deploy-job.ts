@@ -3,7 +3,7 @@ import { stackAccess } from "../../engine/kubernetes/cluster-access.ts";
 import { isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { servingKinds } from "../../engine/kubernetes/live-fields.ts";
 import type { ChangePlan } from "../../engine/planner/changes.ts";
-import { settingChanges } from "../../engine/planner/failed-jobs.ts";
+import { isUnnamed, settingChanges } from "../../engine/planner/failed-jobs.ts";
 import { checkStack } from "../../engine/pulumi-cli/check-stack.ts";
 import { identityOf, keyOf, type KubeObject } from "../../engine/runtime/objects.ts";
 import { evaluate, type Session } from "../../engine/session/session.ts";
@@ -42,15 +42,21 @@ export async function deployChangedJob(
     return false;
   }
   const own = plan.changes.find(({ object }) => object.kind === "Job" && object.metadata.labels?.[jobLabel] === name);
-  if (own?.action !== "create") return false;
+  if (own === undefined) return false;
+  const isSameJob = own.object.metadata.name === failed.metadata.name || isUnnamed(own.object);
+  if (isSameJob && plan.reruns?.some((rerun) => rerun.name === name) !== true) return false;
+  if (own.action !== "create")
+    throw new Error(
+      `job ${name} has failed with settings that the stack file no longer has, and has already run with its current ones; npx quorum up deletes the failed Job`,
+    );
   await refuseHostSteps(run, name);
   // The quota grows with the job's resources.
   const quotas = plan.changes.filter(
     ({ object }) => object.kind === "ResourceQuota" && object.metadata.namespace === failed.metadata.namespace,
   );
-  const keys = [own, ...settingChanges(own.object, plan.changes), ...quotas].map(({ desired }) => desired.key);
-  const chosen = new Set([...keys, keyOf(identityOf(failed))]);
-  const target: Target = { text: `Job/${name}`, names: (object) => chosen.has(keyOf(object)) };
+  const urns = new Set([own, ...settingChanges(own.object, plan.changes), ...quotas].map(({ desired }) => desired.urn));
+  const names: Target["names"] = (object, urn = "") => urns.has(urn) || keyOf(object) === keyOf(identityOf(failed));
+  const target = { text: `Job/${name}`, names };
   const { options } = run;
   const timeoutSeconds = options.hasTimeout === true ? options.timeoutSeconds : longestRunSeconds(own.object);
   const targeted = { ...run, options: { ...options, targets: [target], timeoutSeconds, hasTimeout: true } };

@@ -31,7 +31,7 @@ export async function findReruns(kubectl: Kubectl, changes: readonly ObjectChang
     const name = object.metadata.labels?.[jobLabel];
     // A rollback suspends Jobs.
     if (object.kind !== "Job" || name === undefined || specOf(object).suspend === true) return [];
-    const failed = live ?? (await unnamedJob(kubectl, object, name));
+    const failed = live ?? (isUnnamed(object) ? await latestRun(kubectl, object, name) : undefined);
     if (failed === undefined || trueCondition(failed, "Failed") === undefined) return [];
     const hasChanged = settingChanges(object, changes).length > 0 || (await differs(kubectl, object, failed));
     return hasChanged ? [{ name, failed, desired }] : [];
@@ -39,9 +39,11 @@ export async function findReruns(kubectl: Kubectl, changes: readonly ObjectChang
   return (await Promise.all(found)).flat();
 }
 
-/** The checks for Pulumi's engine build no image, and so do not know the name of a Job that uses one. */
-async function unnamedJob(kubectl: Kubectl, { metadata }: KubeObject, job: string): Promise<KubeObject | undefined> {
-  if (metadata.name !== `${job}-after-up`) return undefined;
+/** Whether a Job has a placeholder as its name: the checks for Pulumi's engine build no image, on which the name depends. */
+export const isUnnamed = ({ metadata }: KubeObject): boolean =>
+  metadata.name === `${metadata.labels?.[jobLabel]}-after-up`;
+
+async function latestRun(kubectl: Kubectl, { metadata }: KubeObject, job: string): Promise<KubeObject | undefined> {
   const args = ["jobs", "-n", metadata.namespace ?? "default", "-l", `${jobLabel}=${job}`, "--show-managed-fields"];
   // After a failed deployment, the Job that succeeded before it still exists.
   return newestFirst(await getItems(kubectl, args))[0];

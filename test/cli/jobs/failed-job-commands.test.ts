@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { installedCopy } from "../../support/installed-copy.ts";
 import { fakeKubectl } from "../../support/served-programs.ts";
-import { broken } from "../../support/stored-cluster.ts";
+import { broken, type StoredObject } from "../../support/stored-cluster.ts";
 
 const runInClone = installedCopy();
 const image = `registry.example.com/api:1.0.0@sha256:${"a".repeat(64)}`;
@@ -32,4 +32,10 @@ test("up and job run repeat a failed job with its current settings, and job run 
   expect([fixed.code, fixed.text]).toEqual([0, expect.stringMatching(/Job apps\/fill-\w+ succeeded/)]);
   expect(ofKind("Role").map(({ metadata }) => metadata.name)).toContain("fill");
   expect(ofKind("Deployment")).toMatchObject([{ spec: { replicas: 1 } }]);
+
+  const [done] = ofKind("Job") as [StoredObject];
+  const metadata = { ...done.metadata, name: "fill-0123456789", creationTimestamp: "2030-01-01T00:00:00Z" };
+  cluster.put({ ...done, metadata, status: { conditions: [{ type: "Failed", status: "True" }] } });
+  const reverted = await run("job run fill", { access: { configmaps: ["get"] } });
+  expect(reverted.text).toContain("has failed with settings that the stack file no longer has");
 });
