@@ -25,7 +25,20 @@ export async function history(argv: string[]): Promise<number> {
   const [latest] = releases;
   const unrecorded = latest?.result === "deployed" ? await findUnrecordedImages(kubectl, config, stack, latest) : [];
   if (run.options.json) {
-    const rows = releases.map((release) => ({ ...release, config: undefined, changes: changesOf(release, releases) }));
+    const rows = releases.map((release) => {
+      const { number, time, user, commit, result, rollbackTo, promotedFrom, images } = release;
+      return {
+        number,
+        time,
+        user,
+        commit,
+        result,
+        rollbackTo,
+        promotedFrom,
+        images,
+        changes: changesOf(release, releases),
+      };
+    });
     printLine(JSON.stringify({ stack, releases: rows }, null, 2));
   } else if (latest === undefined)
     printLine(`stack ${stack} has no release yet; each deployment that changes it records one`);

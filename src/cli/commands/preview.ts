@@ -6,7 +6,9 @@ import { openEngine } from "../open-engine.ts";
 import { readOptions } from "../options/options.ts";
 import { printLine, printToStderr } from "../output.ts";
 import { showProgress } from "../progress/show-progress.ts";
+import { previewCheckout } from "../releases/check-checkout.ts";
 import { createRun, type Run, runSteps } from "../run.ts";
+import { chooseSecrets } from "../secrets/checkout-secrets.ts";
 import { printEngine } from "../steps.ts";
 
 /** `npx quorum preview`: shows what `up` would change. With --json, standard output contains only one JSON document. */
@@ -17,9 +19,11 @@ export async function preview(argv: string[]): Promise<number> {
   const log = options.json ? printToStderr : printLine;
   using _progress = showProgress(options);
   const run = await resolveApp(createRun(options, log, log), appOf(options));
-  await runSteps(run, [previewPins, printEngine, printChanges]);
+  await runSteps(run, [previewPins, previewCheckout, printEngine, previewSecrets, printChanges]);
   return 0;
 }
+
+const previewSecrets = (run: Run): Promise<Run> => chooseSecrets(run, { mayHide: true });
 
 async function printChanges(run: Run): Promise<void> {
   const engine = await openEngine(run);

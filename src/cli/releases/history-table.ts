@@ -1,15 +1,16 @@
 import { duration } from "../../engine/diagnosis/cause.ts";
 import { planTable } from "../../plan/util/index.ts";
-import { appChanges, otherChanges } from "./release-changes.ts";
+import { releaseChanges } from "./release-changes.ts";
 import { type Release, shortCommit } from "./release.ts";
 
 /** What a release changed, compared with the deployed one before it. @param releases the latest first */
 export function changesOf(release: Release, releases: readonly Release[]): string[] {
   if (release.rollbackTo !== undefined) return [`rollback to ${release.rollbackTo}`];
   const before = releases.find(({ number, result }) => number < release.number && result === "deployed");
-  if (before === undefined) return release.number === 1 ? ["first release"] : [];
-  const changes = [...appChanges(before, release), ...otherChanges(before.config, release.config)];
-  return changes.length > 0 ? changes : ["secrets, files or drift"];
+  if (release.number === 1) return ["first release"];
+  const changes = release.changes ?? (before && releaseChanges(before, release));
+  if (changes === undefined) return [];
+  return changes.length > 0 ? [...changes] : ["secrets, files or drift"];
 }
 
 const shownChanges = 5;

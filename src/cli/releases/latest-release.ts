@@ -4,7 +4,7 @@ import { timeAgo } from "./history-table.ts";
 import { listReleases, type StackId } from "./release-store.ts";
 import { parseRelease, type Release, releaseName } from "./release.ts";
 
-export type ReleaseSummary = Omit<Release, "config">;
+export type ReleaseSummary = Pick<Release, "number" | "time" | "user" | "commit" | "result" | "rollbackTo" | "images">;
 
 /** A stack's latest release; undefined if it has none that this account and this quorum can read. */
 export async function readLatestRelease(kubectl: Kubectl, id: StackId): Promise<ReleaseSummary | undefined> {

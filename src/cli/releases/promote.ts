@@ -64,7 +64,7 @@ export async function promoteImages(run: Run, from: string): Promise<Run> {
   run.log(
     `images from ${from}: ${list(names.filter((name) => !missing.includes(name)).map((name) => `${name} ${shortDigest(digests[name])}`)) || "none"}`,
   );
-  return { ...run, stack };
+  return { ...run, stack, ...(!isOwn && { promotedFrom: from.endsWith(".json") ? "another stack" : from }) };
 }
 
 function withPage(sections: Sections): Sections {

@@ -4,19 +4,38 @@ import type { Config } from "../../config/parse.ts";
 import type { Rollout } from "../../engine/engine.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
-import { workspace } from "../../engine/stack-file/load-stack.ts";
+import { pageImage } from "../../plan/catalog/index.ts";
 import { parseImage, ownRepository } from "../../plan/images/index.ts";
-import { attempt } from "../../plan/util/index.ts";
-import { describeFailure, Interrupted } from "../../system/errors.ts";
+import { attempt, present, withoutKeys } from "../../plan/util/index.ts";
+import { describeFailure, ExitError, Interrupted } from "../../system/errors.ts";
 import { userName } from "../../system/lock.ts";
-import { runGit } from "../../system/run.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import type { Run } from "../run.ts";
+import { appContent } from "./app-content.ts";
+import { recheckCheckout } from "./check-checkout.ts";
+import { describeCommit } from "./checkout.ts";
 import { publishRelease } from "./publish-release.ts";
-import { appChanges, otherChanges } from "./release-changes.ts";
+import { releaseChanges } from "./release-changes.ts";
 import { withoutSecrets } from "./release-secrets.ts";
-import { createRelease, deleteReleases, expiredReleases, listReleases, updateRelease } from "./release-store.ts";
-import { parseRelease, type Release, releaseNumberOf, releaseName, type ReleaseOwner } from "./release.ts";
+import {
+  createRelease,
+  deleteReleases,
+  expiredReleases,
+  lastDeployed,
+  listReleases,
+  storeApp,
+  updateRelease,
+  withApps,
+} from "./release-store.ts";
+import {
+  appOf,
+  digestsOf,
+  parseRelease,
+  type Release,
+  releaseNumberOf,
+  releaseName,
+  type ReleaseOwner,
+} from "./release.ts";
 
 /** A release that is stored, but has no result yet. */
 interface Started {
@@ -36,11 +55,12 @@ export async function recordRelease<Result>(
   deploy: (onRollout: (rollout: Rollout) => Promise<void>) => Promise<Result>,
 ): Promise<Result> {
   const warn = (error: unknown): undefined => {
-    if (error instanceof Interrupted) throw error;
+    if (error instanceof Interrupted || error instanceof ExitError) throw error;
     run.log(`warning: the release is not recorded for history and rollback: ${describeFailure(error, false)}`);
   };
   let started: Started | undefined;
-  const finish = async (result: Release["result"]) => started && (await finishRelease(started, result).catch(warn));
+  const finish = async (result: Release["result"]) =>
+    started && (await finishRelease(started, result, run.log).catch(warn));
   try {
     const deployed = await deploy(async (rollout) => void (started = await startRelease(run, rollout).catch(warn)));
     const line = await finish(run.options.targets === undefined ? "deployed" : "partial");
@@ -54,49 +74,90 @@ export async function recordRelease<Result>(
   }
 }
 
-/** @returns undefined if the latest release is still what runs */
-async function startRelease({ stack, restores }: Run, rollout: Rollout): Promise<Started | undefined> {
+/**
+ * @returns undefined if the latest release is still what runs
+ * @throws ExitError if a newer checkout was deployed while this run was building
+ */
+async function startRelease(run: Run, rollout: Rollout): Promise<Started | undefined> {
+  const { stack, restores } = run;
   const { config, kubectl } = await openStackCluster(stack);
   if (config.owner === undefined) return undefined;
   const id = { stack: stack.name, owner: config.owner };
   const earlier = await listReleases(kubectl, id);
-  const content = { config: restores?.config ?? withoutSecrets(stack.sections()), images: imagesOf(config, rollout) };
+  const readable = earlier.flatMap((object) => attempt(() => parseRelease(object)) ?? []);
+  const [running] = await withApps(kubectl, id, readable.filter(({ result }) => result === "deployed").slice(0, 1));
+  await recheckCheckout(run, running);
+  const content = contentOf(run, config, imagesOf(config, rollout), readable);
+  const changes = running && releaseChanges(running, content);
   const [stored] = earlier;
-  const latest = stored && attempt(() => parseRelease(stored));
+  const number = stored === undefined ? 1 : releaseNumberOf(stored) + 1;
   const changesApp = rollout.changed.some((app) => Object.hasOwn({ ...config.services, ...config.jobs }, app));
-  const isSame =
-    latest?.result === "deployed" &&
-    appChanges(latest, content).length + otherChanges(latest.config, content.config).length === 0;
-  if (isSame && !changesApp) {
-    // Such as quorum's own image, which a rollback keeps as it runs.
-    if (!isDeepStrictEqual(latest.images, content.images)) await updateRelease(kubectl, id, { ...latest, ...content });
+  if (running?.number === number - 1 && changes?.length === 0 && !changesApp) {
+    // With `--target`, the other workloads may differ from this checkout.
+    if (run.options.targets !== undefined) return undefined;
+    // Such as a newer commit, or quorum's own image, which a rollback keeps as it runs.
+    const updated = { ...running, ...content };
+    if (!isDeepStrictEqual(present(updated), present(running))) {
+      await storeApp(kubectl, id, updated);
+      await updateRelease(kubectl, id, updated);
+    }
     return undefined;
   }
   const release: Release = {
-    number: stored === undefined ? 1 : releaseNumberOf(stored) + 1,
+    number,
     time: new Date().toISOString(),
     user: process.env["GITHUB_ACTOR"] ?? process.env["GITLAB_USER_LOGIN"] ?? userName(),
-    commit: restores === undefined ? await readCommit() : restores.commit,
+    commit: restores === undefined ? await describeCommit() : restores.commit,
     result: "unfinished",
     rollbackTo: restores?.rollbackTo,
+    changes,
     ...content,
   };
   await createRelease(kubectl, id, release);
   return { kubectl, config, id, release, earlier };
 }
 
+/** What a run deploys. @param earlier the releases before it, the latest first */
+function contentOf(
+  { stack, restores, options, ...run }: Run,
+  { namespaces }: Config,
+  images: Release["images"],
+  earlier: readonly Release[],
+): Omit<Release, "number" | "time" | "user" | "result"> {
+  const config = restores?.config ?? withoutSecrets(stack.sections());
+  const app = restores?.app ?? appContent(stack.sections());
+  const running = earlier.find(({ result }) => result === "deployed");
+  const own = (release: Pick<Release, "images">) => withoutKeys(digestsOf(release), pageImage);
+  const withSameImages = earlier.find((release) => isDeepStrictEqual(own(release), own({ images })));
+  return {
+    config,
+    app,
+    appNamespace: isDeepStrictEqual(app, appOf(config)) ? undefined : namespaces.apps,
+    images,
+    secrets: run.secretVersions ?? running?.secrets,
+    checkout: restores === undefined ? (run.checkout ?? running?.checkout) : restores.checkout,
+    promotedFrom: run.promotedFrom ?? (options.build === true ? undefined : withSameImages?.promotedFrom),
+  };
+}
+
 /** @returns a line for the user */
-async function finishRelease(started: Started, result: Release["result"]): Promise<string> {
+async function finishRelease(started: Started, result: Release["result"], log: Run["log"]): Promise<string> {
   const { kubectl, config, id, release, earlier } = started;
   await Promise.all([
+    // Only now does the namespace of a new stack exist. A release that has failed is never restored.
+    result === "deployed" &&
+      storeApp(kubectl, id, release).catch((error: unknown) => {
+        if (error instanceof Interrupted) throw error;
+        log(
+          `warning: a rollback to this release will lack its files, as they cannot be stored: ${describeFailure(error, false)}`,
+        );
+      }),
     publishRelease(kubectl, config, `${releaseName(release)}${result === "deployed" ? "" : `, ${result}`}`),
     updateRelease(kubectl, id, { ...release, result }),
-    deleteReleases(kubectl, expiredReleases(earlier)),
+    deleteReleases(kubectl, id, expiredReleases(earlier)),
   ]);
   const name = releaseName(release);
-  const canRollBack =
-    release.rollbackTo === undefined &&
-    earlier.some((object) => attempt(() => parseRelease(object))?.result === "deployed");
+  const canRollBack = release.rollbackTo === undefined && lastDeployed(earlier) !== undefined;
   if (result === "failed")
     return `${name} failed${canRollBack ? `; to undo it: npx quorum rollback --stack ${id.stack}` : ""}`;
   return `${name} is ${result === "partial" ? "partly " : ""}deployed`;
@@ -112,12 +173,4 @@ function imagesOf({ images: { registry, builds } }: Config, { images }: Rollout)
     return reference === undefined ? [] : [[name, reference] as const];
   });
   return Object.fromEntries(references);
-}
-
-/** Undefined without Git, and outside a repository. */
-function readCommit(): Promise<string | undefined> {
-  return runGit(workspace.root, ["describe", "--always", "--dirty", "--abbrev=40", "--exclude=*"]).then(
-    (text) => text.trim(),
-    () => undefined,
-  );
 }

@@ -2,12 +2,9 @@ import { isDeepStrictEqual } from "node:util";
 import { type Call, calleeOf } from "../../plan/calls/index.ts";
 import { pageImage } from "../../plan/catalog/index.ts";
 import { isMapping, list, listOf, mapOf } from "../../plan/util/index.ts";
-import { digestsOf, type Release } from "./release.ts";
+import { appSections, digestsOf, type Release } from "./release.ts";
 
-/** The sections that describe the app, which a rollback restores with the images. */
-export const appSections: readonly string[] = ["quorum:services", "quorum:jobs", "quorum:patches"];
-
-type Content = Pick<Release, "config" | "images">;
+type Content = Pick<Release, "config" | "app" | "images">;
 
 /** How the app differs between two releases: `image shop`, `web may now call store`, `services.web.env.DEBUG`. */
 export function appChanges(before: Content, after: Content): string[] {
@@ -15,7 +12,22 @@ export function appChanges(before: Content, after: Content): string[] {
   const images = Object.keys(after.images).filter(
     (name) => name !== pageImage && identityOf(before, name) !== identityOf(after, name),
   );
-  return [...images.map((name) => `image ${name}`), ...changesIn(appSections, before.config, after.config)];
+  const [from, to] = before.app && after.app ? [before.app, after.app] : [before.config, after.config];
+  return [...images.map((name) => `image ${name}`), ...changesIn(appSections, from, to)];
+}
+
+/** All differences between two releases, also `secret STRIPE_KEY` for a value that was replaced. */
+export function releaseChanges(before: Release, after: Content & Pick<Release, "secrets">): string[] {
+  const replaced = Object.entries(after.secrets ?? {}).filter(
+    ([key, version]) => (before.secrets?.[key] ?? version) !== version,
+  );
+  return [
+    ...appChanges(before, after),
+    ...new Set(
+      replaced.map(([key]) => `secret ${key.replace(/^(services|jobs)\.[^.]+\.(secrets\.)?(env|files)\./, "")}`),
+    ),
+    ...otherChanges(before.config, after.config),
+  ];
 }
 
 /** The keys that differ outside the app. Builds are compared by their images instead. */

@@ -65,6 +65,8 @@ export function withSecretsOf(values: Sections, stored: Sections): Sections {
     const isListedSecret = path.at(-2) === "env" && isMapping(value) && isSecure(value["value"]);
     const today = isListedSecret ? plainVariable(valueAt(values, path.slice(0, -1)), value["name"]) : undefined;
     if (today !== undefined) return { ...mapOf(value), value: today };
+    // A value that has become a secret since may have been replaced for that reason.
+    if (!isInList && isSecure(valueAt(values, path))) return valueAt(values, path);
     // A position in a list may have another meaning now.
     if (isSecure(value)) return isInList && !isSecretAt(path) ? value : (valueAt(values, path) ?? value);
     if (Array.isArray(value)) return value.map((item, index) => fill(item, [...path, String(index)], true));

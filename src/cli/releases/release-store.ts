@@ -1,10 +1,18 @@
 import { ownerLabel } from "../../../components/platform/stack-labels.ts";
 import { releaseLabel, systemNamespace, systemNamespaceObject } from "../../engine/inventory/inventory.ts";
-import { type Kubectl, KubectlError } from "../../engine/kubernetes/kubectl.ts";
+import { isForbidden, type Kubectl, KubectlError } from "../../engine/kubernetes/kubectl.ts";
 import { getMany } from "../../engine/kubernetes/read-objects.ts";
-import { identityOf, type KubeObject } from "../../engine/runtime/objects.ts";
+import { identityOf, type KubeObject, type ObjectIdentity } from "../../engine/runtime/objects.ts";
 import { attempt } from "../../plan/util/index.ts";
-import { parseRelease, type Release, releaseNumberOf, releaseObject, type ReleaseOwner } from "./release.ts";
+import {
+  appIn,
+  appSecret,
+  parseRelease,
+  type Release,
+  releaseNumberOf,
+  releaseObject,
+  type ReleaseOwner,
+} from "./release.ts";
 
 const keptReleases = 20;
 const deleteSeconds = 60;
@@ -29,6 +37,35 @@ export async function readReleases(kubectl: Kubectl, id: StackId): Promise<Relea
   return (await listReleases(kubectl, id)).map(parseRelease);
 }
 
+/** The same with their apps, which needs access to Secrets. */
+export async function readWholeReleases(kubectl: Kubectl, { stack, owner }: StackId): Promise<Release[]> {
+  return owner === undefined ? [] : withApps(kubectl, { stack, owner }, await readReleases(kubectl, { stack, owner }));
+}
+
+/** Adds the apps that are stored in Secrets. A release stays without its app if that is gone, or if the account may not read it. */
+export async function withApps(kubectl: Kubectl, id: ReleaseOwner, releases: readonly Release[]): Promise<Release[]> {
+  const identities = appIdentities(id, releases);
+  const secrets = identities.length === 0 ? [] : await kubectl.get(identities).catch(noneIfForbidden);
+  return releases.map((release) => {
+    const secret = secrets.find((object) => releaseNumberOf(object) === release.number);
+    return secret === undefined ? release : { ...release, app: appIn(secret) };
+  });
+}
+
+const appIdentities = (id: ReleaseOwner, releases: readonly Release[]): ObjectIdentity[] =>
+  releases.flatMap((release) => (release.appNamespace === undefined ? [] : identityOf(appSecret(id, release))));
+
+function noneIfForbidden(error: unknown): never[] {
+  if (!isForbidden(error)) throw error;
+  return [];
+}
+
+/** Stores a release's app, if its ConfigMap does not have all of it. The app's namespace must exist. */
+export async function storeApp(kubectl: Kubectl, id: ReleaseOwner, release: Release): Promise<void> {
+  if (release.app !== undefined && release.appNamespace !== undefined)
+    await kubectl.apply([appSecret(id, release)], { dryRun: false });
+}
+
 /** Stores a new release. Fails if another run has taken its number. */
 export async function createRelease(kubectl: Kubectl, id: ReleaseOwner, release: Release): Promise<void> {
   const create = () => kubectl.call(["create", "-f", "-"], { input: JSON.stringify(releaseObject(id, release)) });
@@ -44,12 +81,21 @@ export async function updateRelease(kubectl: Kubectl, id: ReleaseOwner, release:
   await kubectl.replace([releaseObject(id, release)], { dryRun: false });
 }
 
+/** @param stored the latest first */
+export const lastDeployed = (stored: readonly KubeObject[]): KubeObject | undefined =>
+  stored.find((object) => attempt(() => parseRelease(object))?.result === "deployed");
+
 /** The releases to delete after another one was added. The last deployed one stays, as failed ones must not displace it. */
 export function expiredReleases(earlier: readonly KubeObject[]): KubeObject[] {
-  const lastGood = earlier.find((object) => attempt(() => parseRelease(object))?.result === "deployed");
+  const lastGood = lastDeployed(earlier);
   return earlier.slice(keptReleases - 1).filter((object) => object !== lastGood);
 }
 
-export async function deleteReleases(kubectl: Kubectl, stored: readonly KubeObject[]): Promise<void> {
+export async function deleteReleases(kubectl: Kubectl, id: ReleaseOwner, stored: readonly KubeObject[]): Promise<void> {
+  const apps = appIdentities(
+    id,
+    stored.flatMap((object) => attempt(() => parseRelease(object)) ?? []),
+  );
+  if (apps.length > 0) await kubectl.remove(apps, deleteSeconds).catch(noneIfForbidden);
   if (stored.length > 0) await kubectl.remove(stored.map(identityOf), deleteSeconds);
 }

@@ -7,6 +7,12 @@ import { attempt, isMapping, parseJson } from "../../plan/util/index.ts";
 /** Sections of a stack file by their keys, such as `quorum:services`. */
 export type Sections = Readonly<Record<string, unknown>>;
 
+/** The sections that describe the app, which a rollback restores with the images. */
+export const appSections: readonly string[] = ["quorum:services", "quorum:jobs", "quorum:patches"];
+
+export const appOf = (sections: Sections): Sections =>
+  Object.fromEntries(Object.entries(sections).filter(([key]) => appSections.includes(key)));
+
 /** The input of one `up` or `rollback` that changed a stack. */
 export interface Release {
   readonly number: number;
@@ -19,10 +25,31 @@ export interface Release {
   readonly result: "deployed" | "failed" | "unfinished" | "partial";
   /** The release that it restored. */
   readonly rollbackTo?: number | undefined;
-  /** The merged configuration, with `{ secure: unset }` for each secret. */
+  /** The latest checkout whose deployment had this result; later ones than `commit` changed no service or job. */
+  readonly checkout?: Checkout | undefined;
+  /** The stack or the file that its images were promoted from. */
+  readonly promotedFrom?: string | undefined;
+  /** The version of each stored secret, by its key. It discloses nothing of the value. */
+  readonly secrets?: Readonly<Record<string, string>> | undefined;
+  /** What it changed, compared with the deployed release before it; format 1 has none. */
+  readonly changes?: readonly string[] | undefined;
+  /** The merged configuration, with `{ secure: unset }` for all that may be a secret, as more people can read it than a Secret. */
   readonly config: Sections;
+  /** The app's sections as `appContent` has them; undefined if they are not stored, or not read yet. */
+  readonly app?: Sections | undefined;
+  /** The namespace of the Secret with `app`, which exists only if that differs from `config`. */
+  readonly appNamespace?: string | undefined;
   /** References of the images of `quorum:images.builds`, by name. */
   readonly images: Readonly<Record<string, string>>;
+}
+
+/** The commit that was checked out, with what identifies it for a clone that does not have it. */
+export interface Checkout {
+  readonly commit: string;
+  /** The hash of its files. */
+  readonly tree: string;
+  /** When it was committed, in seconds since 1970. */
+  readonly time: number;
 }
 
 /** A stack, and the ID of its repository. */
@@ -31,8 +58,16 @@ export interface ReleaseOwner {
   readonly owner: string;
 }
 
-const format = "1";
+const format = "2";
 const configKey = "config.json.gz";
+const appKey = "app.json.gz";
+
+const packed = (sections: Sections): string => gzipSync(JSON.stringify(sections)).toString("base64");
+
+function unpacked(text: string | undefined, name: string): Sections | undefined {
+  const value = attempt(() => parseJson(gunzipSync(Buffer.from(text ?? "", "base64")).toString(), name));
+  return isMapping(value) ? value : undefined;
+}
 
 /** The digests of a release's builds, by name. An image that nodes loaded without a registry has none. */
 export function digestsOf({ images }: Pick<Release, "images">): Record<string, string> {
@@ -52,19 +87,30 @@ export const releaseName = ({ number, commit }: Pick<Release, "number" | "commit
   `release ${number}${commit === undefined ? "" : ` (${shortCommit(commit)})`}`;
 
 /** The ConfigMap that stores a release. Accounts that deploy can already write that kind there, for the inventory. */
-export function releaseObject({ stack, owner }: ReleaseOwner, { config, ...release }: Release): KubeObject {
-  const base = inventoryIdentity(`${stack}--${owner}`).name.replace("quorum-inventory-", "quorum-release-");
+export function releaseObject(id: ReleaseOwner, { config, app, ...release }: Release): KubeObject {
+  const isWhole = app !== undefined && release.appNamespace === undefined;
   return {
     apiVersion: "v1",
     kind: "ConfigMap",
-    metadata: {
-      name: `${base}.${release.number}`,
-      namespace: systemNamespace,
-      labels: { "app.kubernetes.io/managed-by": "quorum", [releaseLabel]: stack, [ownerLabel]: owner },
-    },
-    data: { format, "release.json": `${JSON.stringify(release, null, 2)}\n` },
-    binaryData: { [configKey]: gzipSync(JSON.stringify(config)).toString("base64") },
+    metadata: metadataOf(id, release.number, systemNamespace),
+    data: { format, "release.json": `${JSON.stringify({ ...release, isWhole }, null, 2)}\n` },
+    binaryData: { [configKey]: packed(config) },
   };
+}
+
+/** The Secret with a release's app. It is in the app's namespace, whose pods and files have the same values. */
+export function appSecret(id: ReleaseOwner, { number, app = {}, appNamespace = "" }: Release): KubeObject {
+  const metadata = metadataOf(id, number, appNamespace);
+  return { apiVersion: "v1", kind: "Secret", metadata, type: "quorum.dev/release", data: { [appKey]: packed(app) } };
+}
+
+export const appIn = (secret: KubeObject): Sections | undefined =>
+  unpacked((secret["data"] as Record<string, string> | undefined)?.[appKey], secret.metadata.name);
+
+function metadataOf({ stack, owner }: ReleaseOwner, number: number, namespace: string): KubeObject["metadata"] {
+  const base = inventoryIdentity(`${stack}--${owner}`).name.replace("quorum-inventory-", "quorum-release-");
+  const labels = { "app.kubernetes.io/managed-by": "quorum", [releaseLabel]: stack, [ownerLabel]: owner };
+  return { name: `${base}.${number}`, namespace, labels };
 }
 
 /** The number in the name of a release's ConfigMap, which is known even if its content is unreadable. */
@@ -80,16 +126,17 @@ export function parseRelease(object: KubeObject): Release {
   if (Number(data["format"]) > Number(format))
     throw new Error(`release ${number} has format ${data["format"]}, but this quorum reads ${format}; update quorum`);
   const release = attempt(() => parseJson(data["release.json"] ?? "", name));
-  const config = attempt(() =>
-    parseJson(gunzipSync(Buffer.from(binaryData[configKey] ?? "", "base64")).toString(), name),
-  );
+  const config = unpacked(binaryData[configKey], name);
   const isValid =
     isMapping(release) &&
     isMapping(release["images"]) &&
     [release["time"], release["user"], release["result"], ...Object.values(release["images"])].every(
       (value) => typeof value === "string",
     );
-  if (isValid && isMapping(config)) return { ...(release as unknown as Release), number, config };
+  if (isValid && config !== undefined) {
+    const { isWhole, ...stored } = release;
+    return { ...(stored as unknown as Release), number, config, ...(isWhole === true && { app: appOf(config) }) };
+  }
   throw new Error(
     `release ${number} cannot be read; delete it: kubectl delete configmap ${name} -n ${systemNamespace}`,
   );

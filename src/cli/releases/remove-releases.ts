@@ -17,9 +17,10 @@ export async function removeReleases({ stack, options }: Run): Promise<void> {
     .catch((error: unknown) => {
       if (error instanceof Interrupted) throw error;
     });
-  if (found === undefined || found.stored.length === 0) return;
+  const owner = found?.config.owner;
+  if (found === undefined || owner === undefined || found.stored.length === 0) return;
   await Promise.all([
-    deleteReleases(found.kubectl, found.stored),
+    deleteReleases(found.kubectl, { stack: stack.name, owner }, found.stored),
     publishRelease(found.kubectl, found.config, undefined),
   ]);
   await removeSystemNamespace(found.kubectl, options.timeoutSeconds);

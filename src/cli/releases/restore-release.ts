@@ -6,14 +6,17 @@ import { pageImage } from "../../plan/catalog/index.ts";
 import { InputError, list, withoutKeys } from "../../plan/util/index.ts";
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
 import { openStackCluster } from "../open-cluster.ts";
+import { appContent, unrestorableKeys, wholeConfig } from "./app-content.ts";
+import { readCheckout, relationTo } from "./checkout.ts";
 import { chooseRelease } from "./choose-release.ts";
 import { openDeployedCluster } from "./deployed-cluster.ts";
 import { manifestsLocation, readManifestCommits } from "./git-history.ts";
+import { refuseOlderClaims } from "./older-claims.ts";
 import { appChanges, otherChanges } from "./release-changes.ts";
 import { withoutSecrets } from "./release-secrets.ts";
-import { readReleases } from "./release-store.ts";
+import { readWholeReleases } from "./release-store.ts";
 import { digestsOf, type Release, releaseName, type Sections, shortCommit } from "./release.ts";
-import { restoreSections, withDigests } from "./restore-sections.ts";
+import { restoreSections, withDigests, withOtherSections } from "./restore-sections.ts";
 import { findUnrecordedImages } from "./running-release.ts";
 import type { Run } from "../run.ts";
 import { stackImages } from "../supply-chain/stack-images.ts";
@@ -23,15 +26,17 @@ export async function restoreRelease(run: Run, number: number | undefined): Prom
   const { stack, log } = run;
   const { config, kubectl } = (await openDeployedCluster(run)) ?? (await openStackCluster(stack));
   await refuseDelivered(stack, () => revertFix(stack));
-  const releases = await readReleases(kubectl, { stack: stack.name, owner: config.owner });
+  const releases = await readWholeReleases(kubectl, { stack: stack.name, owner: config.owner });
   const [latest] = releases;
   const unrecorded =
     latest?.result === "deployed" ? await findUnrecordedImages(kubectl, config, stack.name, latest) : [];
   const target = chooseRelease(releases, { stack: stack.name, number, hasUnrecorded: unrecorded.length > 0 });
   // Each release after the last deployed one may have applied a part of its objects.
   const running = releases.slice(0, releases.findIndex(({ result }) => result === "deployed") + 1);
-  const file = withoutSecrets(stack.sections());
-  const others = otherChanges((latest ?? target).config, file);
+  const deployed = running.at(-1) ?? target;
+  const isOlder = await isOlderThan(deployed);
+  const current = (sections: Sections) => (isOlder ? withOtherSections(sections, deployed.config) : sections);
+  const others = otherChanges((latest ?? target).config, withoutSecrets(current(stack.sections())));
   refuseHostChanges(stack, config, others);
 
   const digests = Object.assign(
@@ -39,11 +44,18 @@ export async function restoreRelease(run: Run, number: number | undefined): Prom
     ...running.toReversed().map(digestsOf),
     withoutKeys(digestsOf(target), pageImage),
   ) as Record<string, string>;
-  const restore = (sections: Sections) => restoreSections(sections, target.config, running);
+  const restore = (sections: Sections) => restoreSections(current(sections), wholeConfig(target), running);
+  refuseOlderClaims(target, restore(stack.sections()), running);
   const restored = stack.with({ rewrite: (sections) => asRollback(withDigests(restore(sections), digests)) });
   await refuseMissingImages(validateRestored(restored, target, "available"), stack.name, target);
 
-  const restores = { ...target, rollbackTo: target.number, config: restore(file) };
+  const summary = restoreSections(withoutSecrets(current(stack.sections())), target.config, running);
+  const restores = {
+    ...target,
+    rollbackTo: target.number,
+    config: summary,
+    app: appContent(restore(stack.sections())),
+  };
   const changes = [...unrecorded.map((name) => `image ${name}`), ...appChanges(latest ?? target, restores)];
   log(`rolling back to ${releaseName(target)}`);
   for (const change of new Set(changes)) log(`  ${change}`);
@@ -51,9 +63,21 @@ export async function restoreRelease(run: Run, number: number | undefined): Prom
     schedule === undefined ? name : [],
   );
   log(`secret values and data stay as they are${jobs.length === 0 ? "" : `; ${list(jobs)} will not run`}`);
+  const lost = unrestorableKeys(target, stack.sections());
+  if (lost.length > 0)
+    log(`warning: release ${target.number} does not have the values of ${list(lost)}, so they are as in this checkout`);
+  if (isOlder && Object.keys({ ...config.manifests, ...config.charts }).length > 0)
+    log(
+      "warning: this checkout is older than the last release, and the files of its manifests and charts are deployed too",
+    );
   if (others.length > 0)
     log(`warning: this also deploys what ${basename(stack.options.source.file)} changes in ${list(others)}`);
   return { ...run, stack: restored, restores };
+}
+
+async function isOlderThan(release: Release): Promise<boolean> {
+  const head = await readCheckout();
+  return head !== undefined && ["behind", "unknown"].includes(await relationTo(release, head));
 }
 
 /** After a handover, Git has the history. */

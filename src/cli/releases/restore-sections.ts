@@ -1,8 +1,7 @@
 import { pageImage } from "../../plan/catalog/index.ts";
 import { mapOf, mapValues, present } from "../../plan/util/index.ts";
-import { appSections } from "./release-changes.ts";
 import { withSecretsOf } from "./release-secrets.ts";
-import type { Release, Sections } from "./release.ts";
+import { appSections, type Release, type Sections } from "./release.ts";
 
 /**
  * The sections of a stack file with the app of an earlier release. Claims stay as they are, as a rollback must neither delete nor
@@ -29,6 +28,18 @@ export function restoreSections(
   const missing = mapValues(earlier, (build) => ({ context: mapOf(build)["context"] }));
   const images = { ...mapOf(file["quorum:images"]), builds: { ...missing, ...buildsOf(file) } };
   return present({ ...file, "quorum:patches": undefined, ...withSecretsOf(file, app), "quorum:images": images });
+}
+
+/**
+ * The sections of an older stack file, with all but the app as a later release has them, so that a rollback undoes nothing else. Access to
+ * the cluster is personal, and stays.
+ */
+export function withOtherSections(file: Sections, release: Sections): Sections {
+  const isKept = (key: string) =>
+    appSections.includes(key) || key === "quorum:controlPlane" || !key.startsWith("quorum:");
+  const those = (sections: Sections, kept: boolean) =>
+    Object.fromEntries(Object.entries(sections).filter(([key]) => isKept(key) === kept));
+  return { ...those(file, true), ...withSecretsOf(file, those(release, false)) };
 }
 
 /** Pins builds to digests, by name. */

@@ -1,8 +1,10 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { appContent } from "../../../src/cli/releases/app-content.ts";
 import { chooseRelease } from "../../../src/cli/releases/choose-release.ts";
 import { historyTable } from "../../../src/cli/releases/history-table.ts";
-import { appChanges } from "../../../src/cli/releases/release-changes.ts";
+import { refuseOlderClaims } from "../../../src/cli/releases/older-claims.ts";
+import { appChanges, releaseChanges } from "../../../src/cli/releases/release-changes.ts";
 import { withoutSecrets } from "../../../src/cli/releases/release-secrets.ts";
 import { expiredReleases } from "../../../src/cli/releases/release-store.ts";
 import { digestsOf, parseRelease, type Release, releaseObject } from "../../../src/cli/releases/release.ts";
@@ -47,7 +49,7 @@ describe("a stored release", () => {
   });
 
   test.each([
-    [{ format: "2" }, "release 1 has format 2, but this quorum reads 1; update quorum"],
+    [{ format: "3" }, "release 1 has format 3, but this quorum reads 2; update quorum"],
     [{ format: "1", "release.json": "{}" }, "release 1 cannot be read; delete it: kubectl delete configmap"],
   ])("with %j is refused", (data, message) => {
     expect(() => parseRelease({ ...stored, data })).toThrow(message);
@@ -230,4 +232,64 @@ test("history says what each release changed, in 80 columns", () => {
     "                                     service cache removed",
     "  1  2 h ago  b81d0e4  ci  deployed  first release",
   ]);
+});
+
+describe("the app that a release stores", () => {
+  test("has no declared secret, in any form", () => {
+    const web = {
+      env: { OTHER: { secure: "v1:hidden" }, API_TOKEN: "kept" },
+      secrets: { env: { KEY: "hidden", PIN: 1234 }, files: { "a.pem": "hidden", "b.pem": { file: "package.json" } } },
+      ingress: { basicAuth: { anna: "hidden" } },
+    };
+    const jobs = { "quorum:jobs": { seed: { secrets: { env: [{ name: "A", value: "hidden" }, "B=hidden"] } } } };
+    const text = JSON.stringify(appContent({ ...services({ web }), ...jobs, "quorum:backup": { password: "hidden" } }));
+    expect(text).not.toMatch(/hidden|1234|dependencies/);
+    expect(text).toContain("kept");
+  });
+
+  test("does not bring back a plain value that has become a secret", () => {
+    const file = services({ web: { env: { KEY: { secure: "v1:new" } } } });
+    expect(restoreSections(file, services({ web: { env: { KEY: "revoked" } } }), [])).toMatchObject(file);
+  });
+
+  test("shows in history which secret was replaced", () => {
+    const key = "services.web.secrets.env.STRIPE_KEY";
+    const [before, after] = [
+      release(1, { secrets: { [key]: "1" } }),
+      { ...release(1), secrets: { [key]: "2", new: "1" } },
+    ];
+    expect(releaseChanges(before, after)).toEqual(["secret STRIPE_KEY"]);
+  });
+});
+
+describe("a rollback across a change of claims", () => {
+  const volume = (mountPath: string, claimName?: string) => ({ mountPath, storageGiB: 1, claimName });
+  const old = { image: "postgres:17", volumes: { data: volume("/var/lib/postgresql/data") } };
+  const rollBack = (later: object) => () => {
+    const [target, running] = [
+      release(1, { config: services({ db: old }) }),
+      [release(2, { config: services(later) })],
+    ];
+    refuseOlderClaims(target, restoreSections({}, target.config, running), running);
+  };
+
+  test.each([
+    ["a new volume", { db: { image: "postgres:18", volumes: { data18: volume("/var/lib/postgresql") } } }],
+    ["a new service", { db18: { image: "docker.io/library/postgres:18", volumes: old.volumes } }],
+    ["another kind", { db: { ...old, kind: "StatefulSet" } }],
+  ])("is refused after the data have moved to %s", (_, later) => {
+    expect(rollBack(later)).toThrow("release 1 would return db to the claim db-data, without what was written to");
+  });
+
+  test.each([
+    ["an added volume", { db: { ...old, volumes: { ...old.volumes, logs: volume("/logs") } } }],
+    ["a lost volume", { db: { image: old.image } }],
+    [
+      "another claim at the same path, which stays",
+      { db: { ...old, volumes: { data: volume(old.volumes.data.mountPath, "b") } } },
+    ],
+    ["another database", { cache: { image: "redis:8", volumes: old.volumes } }],
+  ])("is allowed after %s", (_, later) => {
+    expect(rollBack(later)).not.toThrow();
+  });
 });
