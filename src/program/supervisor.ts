@@ -7,7 +7,6 @@ import type { ClusterAccess } from "../../components/control-plane/control-plane
 import { change } from "../../components/platform/managed-labels.ts";
 import { checkedVariable, runnerOf } from "../config/runner.ts";
 import type { Metadata } from "../plan/cluster/index.ts";
-import { jobLabel } from "../plan/jobs/index.ts";
 import { isMapping, mapValues, parseJson } from "../plan/util/index.ts";
 import { packageRoot, projectRoot } from "../system/paths.ts";
 import type { StackContext } from "./context.ts";
@@ -45,8 +44,6 @@ export interface SupervisorRequest {
 export interface ProgramMessage {
   /** The references of the stack's builds. */
   readonly images?: readonly string[];
-  /** The Job of one of the `reruns`, once all that it depends on is written. Pulumi gets it after the answer `started`. */
-  readonly job?: object;
   /** `KIND/NAME` of all objects, once Pulumi has written them. It deletes the others when the program has ended. */
   readonly declared?: readonly string[];
 }
@@ -56,16 +53,7 @@ export interface SupervisorMessage {
   readonly log?: string;
   /** The checks have passed. It has the values of `reappliedAnnotation`, by `KIND/NAME`. */
   readonly passed?: Readonly<Record<string, string>>;
-  /** With `passed`: the failed jobs that must run again. */
-  readonly reruns?: readonly string[] | undefined;
-  /** The name of a `job` that is dealt with. */
-  readonly started?: string;
   readonly error?: string;
-}
-
-interface DeclaredJob {
-  readonly apiVersion: string;
-  readonly metadata: { readonly name?: string; readonly labels?: Readonly<Record<string, string>> };
 }
 
 /**
@@ -84,9 +72,6 @@ export class Supervisor {
   readonly #mode: SupervisorRequest["mode"];
   /** Undefined until the checks have passed. */
   #reapplied: Readonly<Record<string, string>> | undefined;
-  #reruns: readonly string[] = [];
-  /** For each Job that the supervisor is starting again, by its name: what to call afterwards. */
-  readonly #starting = new Map<string, () => void>();
 
   /** @returns undefined with the direct engine and with mocks, and if a command of quorum has run the checks */
   static start(): Supervisor | undefined {
@@ -118,12 +103,9 @@ export class Supervisor {
     this.#child.stderr.on("data", (text: Buffer) => (stderr += text.toString()));
     const closed = new Promise((resolve) => this.#child.on("close", resolve).on("error", resolve));
     for await (const line of createInterface({ input: this.#child.stdout })) {
-      const message = parseJson(line, "the output of quorum supervise") as SupervisorMessage;
-      const { log, passed, reruns, started, error = failure } = message;
+      const { log, passed, error = failure } = parseJson(line, "the output of quorum supervise") as SupervisorMessage;
       const [, warning] = /^(?:warning: |(?=advisory: ))(.*)/s.exec(log ?? "") ?? [];
       if (log !== undefined) void (warning === undefined ? pulumi.log.info(log) : pulumi.log.warn(warning));
-      this.#reruns = reruns ?? this.#reruns;
-      if (started !== undefined) this.#starting.get(started)?.();
       if (passed !== undefined) this.#onPassed(passed);
       failure = error;
     }
@@ -152,39 +134,20 @@ export class Supervisor {
     this.#keepAlive(false);
   }
 
-  /** Notes each object, annotates those that Pulumi must apply again, and holds back the Jobs that must be started again. */
+  /** Notes each object, and annotates those that Pulumi must apply again. */
   readonly transform: pulumi.ResourceTransformation = ({ type, props, opts, resource }) => {
     const { kind, metadata } = props as { readonly kind?: string; readonly metadata?: pulumi.Input<Metadata> };
     if (!type.startsWith("kubernetes:") || kind === undefined || metadata === undefined) return undefined;
     this.#objects.push({ kind, metadata, resource });
-    // Pulumi waits for every input, so a constant one delays a Job without hiding or changing a field.
-    const held = kind === "Job" &&
-      this.#reruns.length > 0 && {
-        apiVersion: pulumi.unsecret(pulumi.output(props).apply((job) => this.#startAgain(job as DeclaredJob))),
-      };
-    if (!Object.keys(this.#reapplied ?? {}).some((key) => key.startsWith(`${kind}/`)))
-      return { props: { ...props, ...held }, opts };
+    if (!Object.keys(this.#reapplied ?? {}).some((key) => key.startsWith(`${kind}/`))) return undefined;
     const annotated = change(metadata, (known) => {
       const value = this.#reapplied?.[`${kind}/${known.name}`];
       return value === undefined
         ? known
         : { ...known, annotations: { ...known.annotations, [reappliedAnnotation]: value } };
     });
-    return { props: { ...props, ...held, metadata: annotated }, opts };
+    return { props: { ...props, metadata: annotated }, opts };
   };
-
-  /** Waits until the supervisor has started a Job again, if that must run again. @returns its API version */
-  async #startAgain(job: DeclaredJob): Promise<string> {
-    const { name = "", labels } = job.metadata;
-    if (!this.#reruns.includes(labels?.[jobLabel] ?? "")) return job.apiVersion;
-    const started = new Promise<void>((resolve) => this.#starting.set(name, resolve));
-    this.#keepAlive(true);
-    this.#send({ job });
-    await Promise.race([started, this.#ended]);
-    this.#starting.delete(name);
-    this.#keepAlive(this.#starting.size > 0);
-    return job.apiVersion;
-  }
 
   /** Ends the deployment once Pulumi has written the objects that are declared by now. The program fails if that end does. */
   finish(context: StackContext): void {

@@ -66,7 +66,7 @@ async function superviseRun(
     isUp: mode === "up",
     mayBeDown: mode === "preview",
     isPartial,
-    proceed: send,
+    proceed: (passed) => send({ passed }),
     messages,
   };
   const session: Session = {

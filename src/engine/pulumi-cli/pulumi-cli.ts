@@ -116,6 +116,7 @@ async function previewWith(
     { access, state, isUp: false, mayBeDown: !expectsNoChange },
   );
   await reportChecks(session, checked);
+  reportReruns(settings, checked);
   const plan = checked.cluster?.plan;
   const edited = plan === undefined ? [] : staleObjects(state, plan).filter(({ differs }) => differs);
   const refreshes = expectsNoChange && withAccess(state, settings) === undefined;
@@ -162,6 +163,7 @@ async function upWith(
     );
   if (cluster !== undefined && settings.confirm !== undefined)
     await settings.confirm(await findLosses(cluster.kubectl, cluster.plan));
+  reportReruns(settings, checked);
   await mirrorImages?.();
   if (targets.length === 0) await beforeHostSteps?.();
 
@@ -214,6 +216,11 @@ async function upWith(
     expectSuccess("up", await onStack([...change, ...(refreshesLater ? ["--refresh"] : [])]));
   await reportImages(after.images, settings);
   return readOutputs(onStack);
+}
+
+function reportReruns({ log }: PulumiSettings, { cluster }: CheckedStack): void {
+  for (const { name } of cluster?.plan.reruns ?? [])
+    log(`job ${name} runs again, as its settings have changed since it failed`);
 }
 
 async function readOutputs(onStack: OnStack, ...flags: string[]): Promise<Readonly<Record<string, unknown>>> {

@@ -1,5 +1,5 @@
 import { list } from "../../plan/util/index.ts";
-import { type ProgramMessage, reappliedAnnotation, type SupervisorMessage } from "../../program/supervisor.ts";
+import { type ProgramMessage, reappliedAnnotation } from "../../program/supervisor.ts";
 import { ExitError } from "../../system/errors.ts";
 import type { UpOptions } from "../engine.ts";
 import { liveEntry } from "../inventory/adopt.ts";
@@ -7,7 +7,6 @@ import { refusedExitCode } from "../inventory/data-guards.ts";
 import { keepClaims } from "../inventory/keep-claims.ts";
 import { isOurs } from "../inventory/stack-home.ts";
 import { annotationsOf } from "../kubernetes/live-fields.ts";
-import { replaceFailed } from "../planner/failed-jobs.ts";
 import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
 import type { Session } from "../session/session.ts";
 import { type CheckedStack, checkStack, findWorkloads, type PulumiRun } from "./check-stack.ts";
@@ -15,8 +14,8 @@ import { reportChecks, rolloutOf, supervise } from "./supervise.ts";
 
 /** The program of a plain `pulumi up` or `preview`, which waits for its checks before it declares an object. */
 export interface RunningProgram extends PulumiRun {
-  /** Sends it a message that it waits for. */
-  readonly proceed: (message: SupervisorMessage) => void;
+  /** Lets it continue. @param reapplied the values of `reappliedAnnotation`, by `KIND/NAME` */
+  readonly proceed: (reapplied: Readonly<Record<string, string>>) => void;
   readonly messages: AsyncIterable<ProgramMessage>;
 }
 
@@ -26,8 +25,9 @@ const nameOf = ({ kind, metadata }: KubeObject): string => `${kind}/${metadata.n
 export async function checkProgram(session: Session, program: RunningProgram): Promise<void> {
   const checked = await checkStack(session, program);
   refuseTransfers(checked);
+  warnAboutReruns(session, checked);
   await reportChecks(session, checked);
-  program.proceed({ passed: reappliedOf(checked) });
+  program.proceed(reappliedOf(checked));
 }
 
 /** Checks the run of a program, lets it continue, and ends it as quorum's own `up` of the Pulumi CLI. */
@@ -38,10 +38,10 @@ export async function superviseProgram(
 ): Promise<void> {
   await using checked = await checkStack(session, program);
   refuseTransfers(checked);
+  warnAboutReruns(session, checked);
   await supervise(session, checked, async () => {
-    program.proceed({ passed: reappliedOf(checked), reruns: checked.cluster?.plan.reruns?.map(({ name }) => name) });
-    for await (const { images, job, declared } of program.messages) {
-      if (job !== undefined) program.proceed({ started: await startAgain(session, checked, job as KubeObject) });
+    program.proceed(reappliedOf(checked));
+    for await (const { images, declared } of program.messages) {
       if (images !== undefined) await onRollout?.(rolloutOf(checked, images));
       if (declared === undefined) continue;
       await keepRemovedClaims(session, checked, new Set(declared));
@@ -49,19 +49,6 @@ export async function superviseProgram(
     }
     return { failure: "pulumi up has failed" };
   });
-}
-
-/**
- * Starts a failed job again, before Pulumi updates its Job and waits for it. To replace the Job itself, Pulumi would first delete the
- * services that wait for it. A Job with a new name needs no help.
- *
- * @returns the name of the Job
- */
-async function startAgain({ timeoutSeconds }: Session, { cluster }: CheckedStack, job: KubeObject): Promise<string> {
-  const rerun = cluster?.plan.reruns?.find(({ failed }) => failed.metadata.name === job.metadata.name);
-  if (cluster !== undefined && rerun !== undefined)
-    await replaceFailed(cluster.kubectl, rerun.failed, job, timeoutSeconds);
-  return job.metadata.name;
 }
 
 /** A program cannot tell whether `--target` includes the new workload, so it must not stop the old one. */
@@ -72,6 +59,17 @@ function refuseTransfers({ cluster }: CheckedStack): void {
     `another workload gets the volume of ${list(replaced.map(identityOf).map(describe))}, which must stop first, so no object was changed; deploy this change with npx quorum up`,
     refusedExitCode,
   );
+}
+
+/**
+ * A program cannot remove a failed Job from Pulumi's state. If the Job differed from that state, Pulumi would replace it, and for that first
+ * delete the services that wait for it. Whether it gets a new name is only known once its image is built.
+ */
+function warnAboutReruns({ log }: Session, { cluster }: CheckedStack): void {
+  for (const { name } of cluster?.plan.reruns ?? [])
+    log(
+      `warning: the settings of the failed job ${name} have changed, but pulumi up only runs it again if what it executes has changed; otherwise, use npx quorum job run ${name}`,
+    );
 }
 
 /** After `dev`, Pulumi's state hides that objects have changed. Those that were applied again earlier keep their value, which is no change. */

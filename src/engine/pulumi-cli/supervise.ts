@@ -7,7 +7,6 @@ import { withoutKubectlFields } from "../inventory/kubectl-fields.ts";
 import type { Kubectl, KubectlTarget } from "../kubernetes/kubectl.ts";
 import { type GoodState, readGoodStates, rollsBack } from "../kubernetes/last-good.ts";
 import { annotationsOf, servingKinds } from "../kubernetes/live-fields.ts";
-import type { ChangePlan } from "../planner/changes.ts";
 import { kubectlFieldsLines } from "../planner/report.ts";
 import { restoreByReplace, waitOrRollBack } from "../rollout/rollback.ts";
 import { identityOf, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
@@ -16,16 +15,13 @@ import { openCluster, type Session } from "../session/session.ts";
 import { type CheckedStack, findWorkloads } from "./check-stack.ts";
 import { diagnoseDuring } from "./pulumi-diagnosis.ts";
 
-/** Prints what a preview of Pulumi's does not show: failed jobs that run again, fields from kubectl, and data that are deleted with their objects. */
+/** Prints what a preview of Pulumi's does not show: fields from kubectl, and data that are deleted with their objects. */
 export async function reportChecks({ log }: Session, { cluster }: CheckedStack): Promise<void> {
   if (cluster === undefined) return;
-  for (const line of [...rerunLines(cluster.plan), ...kubectlFieldsLines(cluster.plan)]) log(line);
+  for (const line of kubectlFieldsLines(cluster.plan)) log(line);
   const losses = await findLosses(cluster.kubectl, cluster.plan);
   if (losses.length > 0) log(["warning: permanently lost with up:", ...lossLines(losses)].join("\n"));
 }
-
-const rerunLines = ({ reruns = [] }: ChangePlan): string[] =>
-  reruns.map(({ name }) => `job ${name} runs again, as its settings have changed since it failed`);
 
 /** The end of a run of Pulumi's engine. */
 export interface PulumiResult {
@@ -57,7 +53,7 @@ export async function supervise(
     return refuseFailure([failure, lines]);
   }
   const { kubectl, plan, inventory } = cluster;
-  for (const line of [...rerunLines(plan), ...kubectlFieldsLines(plan)]) log(line);
+  for (const line of kubectlFieldsLines(plan)) log(line);
   // A field that the direct engine still owned would stay when it is removed from the program.
   if (inventory !== undefined)
     await replaceAll(kubectl, await kubectl.get(readInventory(inventory).entries), {
