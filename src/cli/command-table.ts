@@ -27,6 +27,8 @@ const stack = ["stack", "config-file"] as const satisfies readonly OptionName[];
 const cluster = [...stack, "context"] as const satisfies readonly OptionName[];
 /** The options of a change that do not select a stack or its cluster, and so can apply to several stacks. */
 const anyChange = ["engine", "timeout", "existing", "yes", "verbose"] as const satisfies readonly OptionName[];
+/** The options of a command that deploys the checkout, whatever the stack runs. */
+const overRunning = ["allow-older", "build"] as const satisfies readonly OptionName[];
 const change = [...cluster, ...anyChange] as const satisfies readonly OptionName[];
 
 /**
@@ -47,7 +49,7 @@ export const commands: Readonly<Record<string, Command>> = {
   start: {
     group: "clusters",
     summary: "create the local cluster if the stack has one, and deploy the stack",
-    options: [...change, "registry", "allow-empty-volumes", "compile"],
+    options: [...change, "registry", "allow-empty-volumes", "set-secrets", ...overRunning, "compile"],
     load: async () => (await import("./commands/start.ts")).start,
   },
   init: {
@@ -73,13 +75,32 @@ export const commands: Readonly<Record<string, Command>> = {
   up: {
     group: "everyday",
     summary: "deploy a stack",
-    options: [...change, "registry", "allow-empty-volumes", "target", "json", "images-from"],
+    options: [
+      ...change,
+      "registry",
+      "allow-empty-volumes",
+      "set-secrets",
+      ...overRunning,
+      "target",
+      "json",
+      "images-from",
+    ],
     load: async () => (await import("./commands/up.ts")).up,
   },
   dev: {
     group: "everyday",
     summary: "deploy a stack and reload your app's code on every change",
-    options: [...cluster, "registry", "timeout", "existing", "yes", "allow-empty-volumes", "verbose"],
+    options: [
+      ...cluster,
+      "registry",
+      "timeout",
+      "existing",
+      "yes",
+      "allow-empty-volumes",
+      "set-secrets",
+      ...overRunning,
+      "verbose",
+    ],
     load: async () => (await import("./commands/dev.ts")).dev,
   },
   status: {
@@ -134,6 +155,7 @@ export const commands: Readonly<Record<string, Command>> = {
       "json",
       "existing",
       "allow-empty-volumes",
+      "set-secrets",
       "target",
       "verbose",
       "images-from",
@@ -178,7 +200,7 @@ export const commands: Readonly<Record<string, Command>> = {
     group: "review",
     summary: "deploy stacks in order with the images of the first, and stop at one that fails",
     words: ["STACK…"],
-    options: ["images-from", "out", ...anyChange, "allow-empty-volumes"],
+    options: ["images-from", "out", ...anyChange, "allow-empty-volumes", "set-secrets", ...overRunning],
     load: async () => (await import("./ci/deliver.ts")).deliver,
   },
   drift: {
@@ -324,8 +346,13 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   secret: {
     group: "operations",
-    summary: "list and rotate generated Secrets",
-    ...verbs([...cluster, "timeout"], { list: ["json"], "rotate NAME": ["secret-only"] }),
+    summary: "set, remove and list secrets, and rotate generated ones",
+    ...verbs([...cluster, "timeout"], {
+      list: ["json"],
+      "set [NAME]": ["env-file", "stage", "engine", "verbose"],
+      "unset NAME": ["yes"],
+      "rotate NAME": ["secret-only"],
+    }),
     load: async () => (await import("./commands/secret.ts")).secret,
   },
   ui: {

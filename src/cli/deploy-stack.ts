@@ -2,9 +2,13 @@ import type { Engine, UpOptions } from "../engine/engine.ts";
 import { pinTags } from "./images/pin-tags.ts";
 import { chooseCluster } from "./options/choose-cluster.ts";
 import type { Options } from "./options/options.ts";
+import { checkCheckout } from "./releases/check-checkout.ts";
 import { guardEphemeral } from "./releases/ephemeral-guard.ts";
 import { promoteImages } from "./releases/promote.ts";
 import { type Run, runSteps } from "./run.ts";
+import { chooseSecrets } from "./secrets/checkout-secrets.ts";
+import { keepRunningSecrets, withNewSecrets, withPullPasswords } from "./secrets/kept-secrets.ts";
+import { reachCluster } from "./secrets/stack-store.ts";
 import * as steps from "./steps.ts";
 
 /** Where a deployment gets its services, jobs and images. Hosts and all other sections always come from the stack file. */
@@ -15,8 +19,8 @@ export type AppSource =
   | { readonly from: "images"; readonly of: string }
   /** An earlier release; by default the one before the release that runs. */
   | { readonly from: "release"; readonly number?: number | undefined }
-  /** What the cluster runs now. */
-  | { readonly from: "running" };
+  /** What the cluster runs now, except for the values of these secrets. */
+  | { readonly from: "running"; readonly secrets?: ReadonlyMap<string, string> };
 
 /** What a command does itself, before or during its deployment. */
 export interface DeployHooks extends Pick<UpOptions, "applied" | "ready" | "expectsNoChange"> {
@@ -43,10 +47,12 @@ export function deployStack(run: Run, app: AppSource, hooks: DeployHooks = {}): 
   return runSteps(run, [
     isCommand && (app.from === "checkout" || app.from === "images") && pinTags,
     isCommand ? (current: Run) => resolveApp(current, app) : guardEphemeral,
+    (app.from === "checkout" || app.from === "images") && checkCheckout,
     isCommand && fillsRegistry !== true && steps.fillLocalRegistry,
     isCommand && steps.ensureOwner,
     isCommand && !isDev && steps.printEngine,
     isCommand && ((current: Run) => steps.checkHandover(current, isDev)),
+    isCommand && (app.from === "checkout" || app.from === "images") && ((current: Run) => chooseSecrets(current)),
     // Images that already run need no signature, and their registry may have been on the host that is lost.
     app.from !== "running" && steps.verifySignatures,
     isCommand && upOptions.expectsNoChange !== true && steps.checkHosts,
@@ -74,10 +80,15 @@ export async function resolveApp(given: Run, app: AppSource): Promise<Run> {
     case "checkout":
       return run;
     case "images":
-      return promoteImages(run, app.of);
-    case "release":
-      return (await import("./releases/restore-release.ts")).restoreRelease(run, app.number);
-    case "running":
-      return (await (await import("./releases/running-app.ts")).readRunningApp(run)).run;
+      return promoteImages({ ...run, stack: await withPullPasswords(run) }, app.of);
+    case "release": {
+      await reachCluster(run);
+      const restored = await (await import("./releases/restore-release.ts")).restoreRelease(run, app.number);
+      return keepRunningSecrets(restored, { isRollback: true });
+    }
+    case "running": {
+      const running = await (await import("./releases/running-app.ts")).readRunningApp(run);
+      return app.secrets === undefined ? running.run : withNewSecrets(running.run, app.secrets);
+    }
   }
 }

@@ -12,7 +12,8 @@ import { attempt, isMapping } from "../plan/util/index.ts";
 import { thisMachine, unsupportedReasons } from "../system/machine-facts.ts";
 import { refuseAmbiguous, refuseOtherSelection } from "./options/choose-stack.ts";
 import type { StackEngine } from "./open-engine.ts";
-import type { Release } from "./releases/release.ts";
+import type { Checkout, Release } from "./releases/release.ts";
+import type { StoreChanges } from "./secrets/save-secrets.ts";
 
 /** One run of a command: what its steps get. */
 export interface Run {
@@ -24,7 +25,18 @@ export interface Run {
   /** Set by `checkHosts`, unless the stack uses an existing cluster. */
   readonly hosts?: HostCheck;
   /** Set if the app is that of a release instead of the checkout's: what the new release records. */
-  readonly restores?: Pick<Release, "commit" | "config" | "rollbackTo">;
+  readonly restores?: Pick<Release, "commit" | "checkout" | "config" | "app" | "rollbackTo">;
+  /** Set by `checkCheckout`, in a Git repository, with the deployed release that it was compared with. */
+  readonly checkout?: Checkout | undefined;
+  readonly checkedRelease?: Release | undefined;
+  /** Set if the images are another stack's. */
+  readonly promotedFrom?: string;
+  /** The version of each stored secret that the stack uses, by its key. */
+  readonly secretVersions?: Readonly<Record<string, string>>;
+  /** What the deployment adds to the store of secrets. */
+  readonly storeChanges?: StoreChanges;
+  /** Whether the stack has placeholders for its secrets, as a preview by an account that may not read them. */
+  readonly lacksSecrets?: boolean;
   /** Set by `apply`. */
   readonly outputs?: Outputs;
   readonly summary?: Counts | undefined;

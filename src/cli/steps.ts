@@ -22,6 +22,7 @@ import { dataLossPrompt } from "./options/data-loss-prompt.ts";
 import { outputLines } from "./output.ts";
 import { recordRelease } from "./releases/record-release.ts";
 import type { Run } from "./run.ts";
+import { savingSecrets } from "./secrets/save-secrets.ts";
 import { withoutKeys } from "../plan/util/index.ts";
 import { isConcise, isTerminal } from "../system/progress.ts";
 
@@ -104,13 +105,15 @@ export async function apply(
 ): Promise<Run> {
   const engine =
     pulumiUp ?? (await (openDevEngine?.(run) ?? openEngine(run, dataLossPrompt("up", run.options, run.log))));
-  const up = (onRollout?: UpOptions["onRollout"]) =>
-    engine.up({
-      mirrorImages: async () => (await import("./images/mirror-images.ts")).mirrorImages(run),
-      beforeHostSteps: async () => run.hosts?.beforeSteps(),
-      onRollout,
-      ...options,
-    });
+  const up = (record?: UpOptions["onRollout"]) =>
+    savingSecrets(run, record, (onRollout) =>
+      engine.up({
+        mirrorImages: async () => (await import("./images/mirror-images.ts")).mirrorImages(run),
+        beforeHostSteps: async () => run.hosts?.beforeSteps(),
+        onRollout,
+        ...options,
+      }),
+    );
   const { outputs, summary } = await withMigrationLogs(run, () =>
     openDevEngine === undefined ? recordRelease(run, up) : up(),
   );

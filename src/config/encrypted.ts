@@ -32,7 +32,7 @@ export function mapSecrets(value: unknown, path: string, put: (encrypted: unknow
 }
 
 /** One field of a path such as `services.web.config["a.txt"]`. */
-function pathPart(name: string): string {
+export function pathPart(name: string): string {
   return /^[A-Za-z_][\w-]*$/.test(name) ? `.${name}` : `[${JSON.stringify(name)}]`;
 }
 

@@ -142,8 +142,12 @@ export async function waitForRestarts(run: SecretRun, restarted: readonly Restar
   if (restarted.length > 0) run.log("all pods run with the new values");
 }
 
-/** Prints one line per generated secret: whether it exists, and which workloads use it. */
-export async function listSecrets(run: SecretRun, json = false): Promise<void> {
+/** Prints one line per generated secret: whether it exists, and which workloads use it. The values that users set come first. */
+export async function listSecrets(
+  run: SecretRun,
+  json = false,
+  values: readonly { readonly value: object; readonly line: string }[] = [],
+): Promise<void> {
   const { kubectl, log, namespaces, secrets, stack } = run;
   const found = [];
   for (const [name, { keys, namespace: namespaceRole }] of Object.entries(secrets).sort(([a], [b]) =>
@@ -155,8 +159,9 @@ export async function listSecrets(run: SecretRun, json = false): Promise<void> {
     found.push({ namespace, name, keys, created, usedBy });
   }
   const unconfigured = await orphans(run);
-  if (json) return printJson({ secrets: found, unconfigured });
-  if (found.length === 0)
+  if (json) return printJson({ secrets: found, unconfigured, values: values.map(({ value }) => value) });
+  for (const { line } of values) log(line);
+  if (found.length === 0 && values.length === 0)
     log(`stack ${stack} has no generated secrets; configure them in quorum:security.generatedSecrets`);
   for (const { namespace, name, keys, created, usedBy } of found) {
     const used = usedBy.length === 0 ? "" : `  used by ${list(usedBy)}`;

@@ -23,6 +23,7 @@ import { recover } from "../control-plane/recover.ts";
 import { resize } from "../control-plane/resize.ts";
 import { restart } from "../control-plane/restart.ts";
 import { createRun } from "../run.ts";
+import { withoutClusterSecrets } from "../secrets/kept-secrets.ts";
 import { fillLocalRegistry } from "../steps.ts";
 import { upgrade } from "../control-plane/upgrade.ts";
 
@@ -81,7 +82,7 @@ export async function controlPlane(argv: string[]): Promise<number> {
   const allowed = [...common, ...(action.options ?? [])];
   const { options } = readWords(`control-plane ${operation}`, argv, allowed);
   const run = createRun(options, printLine, printLine);
-  const { controlPlane, images } = run.stack.config({ secrets: "required" });
+  const { controlPlane, images } = withoutClusterSecrets(run.stack).config({ secrets: "required" });
   if (controlPlane.mode === "existing")
     throw new Error(`stack ${options.stack} uses an existing cluster, whose control plane quorum does not manage`);
   const plan = planControlPlane(controlPlane);

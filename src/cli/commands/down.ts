@@ -10,6 +10,7 @@ import { removeReleases } from "../releases/remove-releases.ts";
 import { showProgress } from "../progress/show-progress.ts";
 import { guardEphemeral } from "../releases/ephemeral-guard.ts";
 import { createRun, type Run, runSteps } from "../run.ts";
+import { withoutClusterSecrets } from "../secrets/kept-secrets.ts";
 import { printEngine } from "../steps.ts";
 import { printLine } from "../output.ts";
 
@@ -44,6 +45,9 @@ async function refuseDuringRestore({ stack }: Run): Promise<void> {
 }
 
 async function destroy(run: Run): Promise<void> {
-  const engine = await openEngine(run, dataLossPrompt("down", run.options, run.log));
+  const engine = await openEngine(
+    { ...run, stack: withoutClusterSecrets(run.stack) },
+    dataLossPrompt("down", run.options, run.log),
+  );
   await engine.down();
 }

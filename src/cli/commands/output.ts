@@ -6,6 +6,7 @@ import { readWords } from "../options/options.ts";
 import { outputLines, printJson, printLine, printToStderr } from "../output.ts";
 import { buildSettings } from "../releases/build-settings.ts";
 import { createRun, type Run } from "../run.ts";
+import { keepRunningSecrets } from "../secrets/kept-secrets.ts";
 import { resolveUrls } from "../steps.ts";
 
 /** `npx quorum output [NAME]`: the outputs of a stack's last `up`. */
@@ -16,9 +17,10 @@ export async function output(argv: string[]): Promise<number> {
   const run = await chooseCluster(createRun(options, printToStderr));
   const showsSecrets = options["show-secrets"] === true;
   const choice = await engineOf(run);
-  const engine = await openEngine({ ...run, engine: choice }, undefined, showsSecrets ? "required" : "available");
-  const stored = await engine.outputs(showsSecrets);
   const isDirect = choice.engine === "direct";
+  const opened = showsSecrets && isDirect ? await keepRunningSecrets(run) : run;
+  const engine = await openEngine({ ...opened, engine: choice }, undefined, showsSecrets ? "required" : "available");
+  const stored = await engine.outputs(showsSecrets);
   if (Object.keys(stored).length === 0)
     throw new Error(`stack ${options.stack} has no outputs; deploy it with npx quorum up --stack ${options.stack}`);
   // The direct engine stores the outputs before a load balancer has its address.

@@ -1,10 +1,6 @@
-import { Ssh, HostUnreachable } from "../../engine/hosts/ssh.ts";
-import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
 import { KubectlError, NoResponseError } from "../../engine/kubernetes/kubectl.ts";
-import { adminKubeconfig, hostDirectory } from "../../plan/control-plane/layout/index.ts";
-import { lines, shellQuote } from "../../plan/util/index.ts";
+import { adminKubeconfig } from "../../plan/control-plane/layout/index.ts";
 import { Interrupted } from "../../system/errors.ts";
-import { writePrivate } from "../../system/files.ts";
 import { pause } from "../../system/process.ts";
 import { type DeployHooks, deployStack } from "../deploy-stack.ts";
 import { openStackCluster } from "../open-cluster.ts";
@@ -12,8 +8,8 @@ import { lacksKubeconfig } from "../open-engine.ts";
 import { canPrompt, confirm } from "../options/prompt.ts";
 import { readRunningApp } from "../releases/running-app.ts";
 import { checkHandover } from "../steps.ts";
+import { fetchKubeconfig } from "./fetch-kubeconfig.ts";
 import type { OperationContext } from "./operation-context.ts";
-import { addressOf, runOn } from "./run-operation.ts";
 
 /**
  * Before an operation changes its first host: says which app the deployment at its end keeps, and asks on a terminal if pods change.
@@ -58,7 +54,7 @@ export async function deployRunningApp(context: OperationContext, hooks?: Deploy
 
 /** Why the cluster cannot be read; undefined if it can. */
 async function clusterProblem(context: OperationContext): Promise<string | undefined> {
-  await fetchKubeconfig(context);
+  await fetchKubeconfig(context.settings.controlPlane, context.stack.name);
   if (lacksKubeconfig(context)) return `${adminKubeconfig} cannot be read on ${context.plan.first.name}`;
   try {
     const { kubectl } = await openStackCluster(context.stack);
@@ -67,26 +63,5 @@ async function clusterProblem(context: OperationContext): Promise<string | undef
   } catch (error) {
     if (error instanceof KubectlError || error instanceof NoResponseError) return error.message;
     throw error;
-  }
-}
-
-/** A new clone has no kubeconfig, and operations change the certificates and the endpoint in it. */
-async function fetchKubeconfig({
-  plan,
-  settings: { workspace, controlPlane },
-  stack,
-}: OperationContext): Promise<void> {
-  // With a wrong address, that of another cluster must not replace the stack's.
-  const script = lines(
-    `[ "$(cat ${hostDirectory}/cluster)" = ${shellQuote(plan.clusterName)} ] || exit 1`,
-    `cat ${adminKubeconfig}`,
-  );
-  using ssh = new Ssh(workspace);
-  try {
-    const { code, stdout } = await runOn(ssh, addressOf(controlPlane, plan.first.name), script);
-    if (code === 0 && stdout.includes("clusters")) writePrivate(kubeconfigFile(workspace, stack.name), stdout);
-  } catch (error) {
-    // The operation reports it.
-    if (!(error instanceof HostUnreachable)) throw error;
   }
 }

@@ -6,6 +6,7 @@ import { defaultsOf } from "../../config/schema/editions.ts";
 import type { Config } from "../../config/parse.ts";
 import { usesLocalRegistry } from "../../local/local-registry.ts";
 import type { Run } from "../run.ts";
+import { withPullPasswords } from "../secrets/kept-secrets.ts";
 import {
   imagesOfStack,
   type TaggedImage,
@@ -67,7 +68,7 @@ async function resolveTags(run: Run): Promise<Pins> {
   const open = named.filter(({ written }) => !hasDigest(written));
   const unique = new Map(open.map((item) => [item.written, item]));
   if (!isRequested || open.length === 0) return { pinned: [], unresolved: [] };
-  const signedIn = stack.config({ secrets: "available" });
+  const signedIn = (await withPullPasswords({ ...run, stack })).config({ secrets: "available" });
   const responses = await Promise.all([...unique.values()].map((image) => digestToRun(image, signedIn)));
   const resolved = new Map(
     [...unique.keys()].flatMap((written, index) =>

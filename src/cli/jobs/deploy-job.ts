@@ -20,6 +20,7 @@ import { digestsOf } from "../releases/release.ts";
 import { withDigests } from "../releases/restore-sections.ts";
 import { digestsIn } from "../releases/running-release.ts";
 import type { Run } from "../run.ts";
+import { chooseSecrets } from "../secrets/checkout-secrets.ts";
 import { jobLabel } from "../../plan/jobs/index.ts";
 import { longestRunSeconds } from "./follow-run.ts";
 
@@ -102,7 +103,7 @@ const settings: Target = {
 async function planSettings(run: Run): Promise<ChangePlan | string> {
   let session: Session;
   try {
-    session = await openSession(run);
+    session = await openSession(await chooseSecrets({ ...run, log: () => undefined }));
   } catch (error) {
     if (error instanceof Interrupted) throw error;
     return `not all secrets of the stack can be read here; npx quorum up deploys changed settings`;
@@ -121,7 +122,7 @@ async function planSettings(run: Run): Promise<ChangePlan | string> {
 /** The direct engine runs the pending steps on hosts even if it deploys only some objects. */
 async function refuseHostSteps(run: Run, name: string): Promise<void> {
   if (run.stack.config().controlPlane.mode !== "kubeadm" || (await engineOf(run)).engine !== "direct") return;
-  const { steps } = await evaluate({ ...(await openSession(run)), log: () => undefined }, "preview");
+  const { steps } = await evaluate(await openSession(await chooseSecrets({ ...run, log: () => undefined })), "preview");
   if (steps.some(({ action }) => action !== "same"))
     throw new Error(
       `the settings of job ${name} have changed, but the hosts differ from the stack file too, or are unreachable; deploy both with npx quorum up, which runs the job again`,

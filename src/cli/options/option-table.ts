@@ -161,6 +161,8 @@ export const optionTable = {
     value: "STACK",
     help: "build nothing, and use the images that another stack runs; or those of a FILE.json from output --json",
   },
+  "allow-older": { type: "boolean", help: "deploy a checkout that does not have the commit that the stack runs" },
+  build: { type: "boolean", help: "build the working directory, although the stack runs promoted images" },
   "older-than": {
     type: "string",
     value: "AGE",
@@ -173,7 +175,7 @@ export const optionTable = {
     multiple: true,
     value: "FILE",
     isPath: true,
-    help: "variables for the Compose file (default: .env), or for a Dockerfile's container",
+    help: "variables for the Compose file (default: .env), or for a Dockerfile's container; with secret set: the values",
   },
   profile: {
     type: "string",
@@ -191,6 +193,11 @@ export const optionTable = {
     type: "boolean",
     help: "with run: back up a new volume, although its repository has backups of an earlier one",
   },
+  "set-secrets": {
+    type: "boolean",
+    help: "replace the stack's secrets with the values of this machine's variables and secrets file",
+  },
+  stage: { type: "boolean", help: "with set: only store the value, which the next up deploys" },
   "secret-only": {
     type: "boolean",
     help: "with rotate: change the Secret, although a server keeps the old value in its data",

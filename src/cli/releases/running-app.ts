@@ -16,11 +16,13 @@ import { toolTitles } from "../../plan/delivery/index.ts";
 import { jobLabel } from "../../plan/jobs/index.ts";
 import { list, mapOf, mapValues, withoutKeys } from "../../plan/util/index.ts";
 import { openStackCluster } from "../open-cluster.ts";
-import { openSession } from "../open-engine.ts";
+import { engineOf, openSession } from "../open-engine.ts";
 import type { Run } from "../run.ts";
+import { keepRunningSecrets } from "../secrets/kept-secrets.ts";
+import { appContent, wholeConfig } from "./app-content.ts";
 import { appChanges, otherChanges } from "./release-changes.ts";
 import { withoutSecrets } from "./release-secrets.ts";
-import { readReleases } from "./release-store.ts";
+import { readWholeReleases } from "./release-store.ts";
 import { digestsOf, type Release, releaseName, type Sections } from "./release.ts";
 import { validateRestored } from "./restore-release.ts";
 import { restoreSections, withDigests } from "./restore-sections.ts";
@@ -29,7 +31,7 @@ import { digestsIn } from "./running-release.ts";
 /** A run that deploys the app as the cluster has it. */
 export interface RunningApp {
   readonly run: Run;
-  /** The workloads whose pods change nevertheless: a release has neither the values of secrets nor the content of files. */
+  /** The workloads whose pods change nevertheless, such as by a file that a release of format 1 does not have. */
   readonly changed: readonly string[];
 }
 
@@ -55,7 +57,7 @@ export async function readRunningApp(run: Run): Promise<RunningApp> {
   const { stack, log } = run;
   const { config, kubectl } = await openStackCluster(stack);
   const [releases, labelled, tool] = await Promise.all([
-    readReleases(kubectl, { stack: stack.name, owner: config.owner }),
+    readWholeReleases(kubectl, { stack: stack.name, owner: config.owner }),
     kubectl.listByLabel(workloadKinds, `${stackLabel}=${stack.name}`),
     readDelivery(kubectl, stack.name, config.namespaces.apps),
   ]);
@@ -66,10 +68,12 @@ export async function readRunningApp(run: Run): Promise<RunningApp> {
     log(`${toolTitles[tool]} delivers the app, so only the hosts change`);
     // The engine writes no object, so any digest will do to keep it from building.
     const digests = mapValues(config.images.builds, () => `sha256:${"f".repeat(64)}`);
-    return { run: rewritten(run, (sections) => withDigests(sections, digests)), changed: [] };
+    return { run: await keepRunningSecrets(rewritten(run, (sections) => withDigests(sections, digests))), changed: [] };
   }
   const { release, ...app } =
     releases.length === 0 ? await fromFile(run, live) : await fromReleases(run, releases, live);
+  // Before a host changes, this throws with the secrets that neither the cluster nor this machine has.
+  app.run.stack.config({ secrets: (await engineOf(run)).engine === "direct" ? "required" : "available" });
   const [latest] = releases;
   if (latest === undefined || release === undefined) {
     log(`stack ${stack.name} has no release, so its services and jobs come from ${file}, with the images that run`);
@@ -84,7 +88,7 @@ export async function readRunningApp(run: Run): Promise<RunningApp> {
     log("manifests and charts are deployed as this checkout has them");
   if (app.changed.length > 0)
     log(
-      `warning: this changes the pods of ${list(app.changed)}, as the checkout has other settings, secrets or files for them than the cluster`,
+      `warning: this changes the pods of ${list(app.changed)}, as the checkout has other settings or files for them than the cluster`,
     );
   return app;
 }
@@ -92,7 +96,7 @@ export async function readRunningApp(run: Run): Promise<RunningApp> {
 type Candidate = RunningApp & { readonly release?: Release };
 
 async function fromFile(run: Run, live: Live): Promise<Candidate> {
-  const pinned = rewritten(run, (sections) => withDigests(sections, runningOr({}, live)));
+  const pinned = await keepRunningSecrets(rewritten(run, (sections) => withDigests(sections, runningOr({}, live))));
   refuseBuilds(pinned.stack.config());
   return { run: pinned, changed: await changedWorkloads(pinned, live) };
 }
@@ -106,7 +110,7 @@ async function fromReleases(run: Run, releases: readonly Release[], live: Live):
   const possible = deployed === -1 ? releases : releases.slice(0, deployed + 1);
   const candidates: Candidate[] = [];
   for (const [index, release] of possible.entries()) {
-    const restored = withRelease(run, release, possible.slice(0, index), live);
+    const restored = await keepRunningSecrets(withRelease(run, release, possible.slice(0, index), live));
     candidates.unshift({ run: restored, release, changed: await changedWorkloads(restored, live) });
   }
   return candidates.reduce((best, next) => (next.changed.length < best.changed.length ? next : best));
@@ -115,14 +119,16 @@ async function fromReleases(run: Run, releases: readonly Release[], live: Live):
 /** @param later the releases after this one, whose volumes stay */
 function withRelease(run: Run, release: Release, later: readonly Release[], live: Live): Run {
   const digests = runningOr(digestsOf(release), live);
-  const restore = (sections: Sections) => restoreSections(sections, release.config, later);
+  const restore = (sections: Sections) => restoreSections(sections, wholeConfig(release), later);
   const restored = rewritten(run, (sections) => withoutNewBuilds(withDigests(restore(sections), digests)));
-  refuseBuilds(validateRestored(restored.stack, release, "required"));
-  const file = withoutSecrets(run.stack.sections());
-  const { commit, rollbackTo } = release;
+  refuseBuilds(validateRestored(restored.stack, release, "available"));
+  const sections = run.stack.sections();
+  const file = { config: withoutSecrets(sections), app: appContent(sections) };
+  const { commit, checkout, rollbackTo } = release;
   // `drift` compares the cluster with the recorded commit, which must then have today's hosts.
-  if (rollbackTo === undefined && appChanges(release, { ...release, config: file }).length === 0) return restored;
-  return { ...restored, restores: { commit, rollbackTo, config: restore(file) } };
+  if (rollbackTo === undefined && appChanges(release, { ...release, ...file }).length === 0) return restored;
+  const config = restoreSections(file.config, release.config, later);
+  return { ...restored, restores: { commit, checkout, rollbackTo, config, app: appContent(restore(sections)) } };
 }
 
 const rewritten = (run: Run, rewrite: (sections: Sections) => Sections): Run => ({

@@ -42,6 +42,10 @@ export interface EditionDefaults {
   readonly isStrictUnderPulumi: boolean;
   /** Whether a job's pod that is stopped at its deadline is kept, with its log. */
   readonly keepsStoppedPods: boolean;
+  /** Whether a deployment stops if a local secret differs from the cluster's. Otherwise it warns. */
+  readonly refusesOtherSecrets: boolean;
+  /** Whether `up` refuses a checkout that is older than the running release, and a build that would replace promoted images. */
+  readonly protectsRunningRelease: boolean;
 }
 
 const first: EditionDefaults = {
@@ -65,6 +69,8 @@ const first: EditionDefaults = {
   deletesImagesEarly: false,
   isStrictUnderPulumi: false,
   keepsStoppedPods: false,
+  refusesOtherSecrets: false,
+  protectsRunningRelease: false,
 };
 const second: EditionDefaults = {
   ...first,
@@ -94,6 +100,8 @@ const fourth: EditionDefaults = {
   isStrictUnderPulumi: true,
   sendsCallsOnce: true,
   keepsStoppedPods: true,
+  refusesOtherSecrets: true,
+  protectsRunningRelease: true,
 };
 
 /** An edition never changes once it is released: a new default needs a new edition. docs/upgrading.md lists them. */

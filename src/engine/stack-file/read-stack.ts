@@ -37,6 +37,8 @@ export interface StackOptions extends Overrides {
   readonly configFile?: string | undefined;
   /** `placeholder` reads no secrets and uses `unset:<key>` for all; `available` uses it only for missing ones. @default required */
   readonly secrets?: "required" | "available" | "placeholder" | undefined;
+  /** Values by key, such as those of the cluster's store. They take precedence over variables, the file, and what Pulumi has encrypted. */
+  readonly knownSecrets?: ReadonlyMap<string, string> | undefined;
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
   /** Whether to ignore the cluster record, as it may be wrong. @default false */
   readonly withoutRecord?: boolean | undefined;
@@ -106,12 +108,12 @@ export function readCliStack(
   const config = applyOverrides(source.values, options);
   // Which values of an environment (Pulumi ESC) are encrypted is unknown here.
   const encrypted = document["environment"] === undefined ? encryptedPaths(config) : [];
-  if (document["encryptionsalt"] !== undefined || document["encryptedkey"] !== undefined) {
-    refuseUnsetSecrets(workspace, { ...options, source });
-    return { document: { ...document, config }, encrypted, secrets: [] };
-  }
+  const hasKey = document["encryptionsalt"] !== undefined || document["encryptedkey"] !== undefined;
+  const isKnown = (path: string) => options.knownSecrets?.has(path.slice(sectionPrefix.length + 1)) === true;
+  if (hasKey) refuseUnsetSecrets(workspace, { ...options, source }, isKnown);
   const reader = secretReader(workspace, sectionPrefix, options, secretsName(source, options));
-  const stays = (secret: unknown) => encryptedByBackend && isEncrypted(secret);
+  const stays = (secret: unknown, path: string) =>
+    !isKnown(path) && (hasKey || (encryptedByBackend && isEncrypted(secret)));
   const plain = Object.entries(config).map(([key, value]) => [key, reader.withoutSecrets(value, key, stays)] as const);
   reader.refuseMissing();
   return {
@@ -126,16 +128,20 @@ export function readCliStack(
  *
  * @throws with the command that sets each secret that is still `{ secure: unset }`
  */
-export function refuseUnsetSecrets(workspace: Workspace, options: StackOptions): void {
+export function refuseUnsetSecrets(
+  workspace: Workspace,
+  options: StackOptions,
+  isKnown: (path: string) => boolean = () => false,
+): void {
   const unset: string[] = [];
-  const note = (encrypted: unknown, path: string) => void (encrypted === "unset" && unset.push(path));
+  const note = (encrypted: unknown, path: string) => void (encrypted === "unset" && !isKnown(path) && unset.push(path));
   const { source = readStackSource(workspace, options) } = options;
   const values = applyOverrides(source.values, options);
   for (const [key, value] of Object.entries(values)) mapSecrets(value, key, note);
   if (unset.length === 0) return;
   const commands = unset.map((path) => `  pulumi config set --secret --path '${path}' --stack ${options.stack}`);
   throw new Error(
-    `secrets of stack ${options.stack} are { secure: unset } in ${basename(source.file)}, but the Pulumi CLI needs each encrypted; run:\n${commands.join("\n")}`,
+    `secrets of stack ${options.stack} are { secure: unset } in ${basename(source.file)}, but the Pulumi CLI needs each encrypted; run npx quorum secret set KEY for each, or:\n${commands.join("\n")}`,
   );
 }
 
@@ -150,7 +156,7 @@ export function stackFile(workspace: Workspace, options: StackOptions): string {
 const nameOfFile = (file: string): string | undefined => /^Pulumi\.(.+)\.yaml$/.exec(basename(file))?.[1];
 
 /** Ephemeral stacks share the secrets of their file. */
-const secretsName = ({ file, values }: StackSource, { stack }: StackOptions): string =>
+export const secretsName = ({ file, values }: StackSource, { stack }: StackOptions): string =>
   (isEphemeral(values) ? nameOfFile(file) : undefined) ?? stack;
 
 /** The record of the stack's cluster. All stacks of a file that extends others or is ephemeral, such as Pulumi.preview.yaml, share one. */

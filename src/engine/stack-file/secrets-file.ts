@@ -1,8 +1,10 @@
 import { existsSync, statSync } from "node:fs";
 import { basename } from "node:path";
-import { type Document, isAlias, isCollection, isMap, isScalar, type Node, visit } from "yaml";
+import { type Document, isAlias, isCollection, isMap, isScalar, type Node, Scalar, visit } from "yaml";
 import { attempt, kindOf, parseJson, parseYamlDocument, withUnixLines } from "../../plan/util/index.ts";
+import { sectionPrefix } from "../../config/stack-keys.ts";
 import { readTextFile } from "../../config/text-file.ts";
+import { writePrivate } from "../../system/files.ts";
 
 /** A key's entry in a secrets file. */
 export type StoredSecret =
@@ -40,6 +42,21 @@ export class SecretsFile {
   get(key: string): StoredSecret | undefined {
     return this.#secrets.get(key);
   }
+
+  get keys(): string[] {
+    return [...this.#secrets.keys()];
+  }
+}
+
+/** Sets values in a secrets file, or removes those that are undefined. Its other lines stay. */
+export function editSecretsFile(file: string, values: ReadonlyMap<string, string | undefined>): void {
+  const document = parseYamlDocument(existsSync(file) ? withUnixLines(readTextFile(file)) : "", basename(file));
+  if (!isMap(document.contents)) Object.assign(document, { contents: document.createNode({}) });
+  for (const [key, value] of values) {
+    for (const name of [key, `${sectionPrefix}:${key}`]) document.delete(name);
+    if (value !== undefined) document.set(key, Object.assign(new Scalar(value), { type: Scalar.QUOTE_DOUBLE }));
+  }
+  writePrivate(file, document.toString({ lineWidth: 0, doubleQuotedAsJSON: true, collectionStyle: "block" }));
 }
 
 function refuseOpenToOthers(file: string): void {

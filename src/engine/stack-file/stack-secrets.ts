@@ -19,14 +19,17 @@ export function secretVariable(key: string): string {
     .replace(/_$/, "")}`;
 }
 
+export const secretsFilePath = ({ stateDir }: Workspace, name: string): string =>
+  join(stateDir, `secrets.${name}.yaml`);
+
 /**
- * Fills in a configuration's secrets: from the environment, or from a file that only its owner can read.
+ * Fills in a configuration's secrets: from `knownSecrets`, the environment, or a file that only its owner can read.
  *
  * @param name of that file
  */
 export function secretReader(workspace: Workspace, project: string, options: StackOptions, name = options.stack) {
   const env = options.env ?? process.env;
-  const file = join(workspace.stateDir, `secrets.${name}.yaml`);
+  const file = secretsFilePath(workspace, name);
   const placeholders = options.secrets === "placeholder";
   const stored = placeholders ? undefined : new SecretsFile(file);
   const missing: string[] = [];
@@ -36,6 +39,8 @@ export function secretReader(workspace: Workspace, project: string, options: Sta
   const valueOf = (path: string): string => {
     const key = path.startsWith(`${project}:`) ? path.slice(project.length + 1) : path;
     if (placeholders) return `unset:${key}`;
+    const known = options.knownSecrets?.get(key);
+    if (known !== undefined) return known;
     const variable = secretVariable(key);
     // CI systems pass an empty variable for an unset secret.
     const given = env[variable];
@@ -59,10 +64,10 @@ export function secretReader(workspace: Workspace, project: string, options: Sta
     value: unknown,
     path: string,
     put: (secret: string) => unknown,
-    stays: (encrypted: unknown) => boolean = () => false,
+    stays: (encrypted: unknown, path: string) => boolean = () => false,
   ): unknown =>
     mapSecrets(value, path, (encrypted, at) => {
-      if (stays(encrypted)) return { secure: encrypted };
+      if (stays(encrypted, at)) return { secure: encrypted };
       const secret = valueOf(at);
       found.push({ path: at, value: secret });
       if (!placeholders) rememberSecrets([secret]);
@@ -71,14 +76,14 @@ export function secretReader(workspace: Workspace, project: string, options: Sta
   return {
     found,
     resolve: (value: unknown, path: string) => walk(value, path, (secret) => secret),
-    withoutSecrets: (value: unknown, path: string, stays: (encrypted: unknown) => boolean) =>
+    withoutSecrets: (value: unknown, path: string, stays: (encrypted: unknown, path: string) => boolean) =>
       walk(value, path, () => undefined, stays),
     refuseMissing: () => {
       if (unclear.length > 0)
         throw new Error(`secrets in ${file} contain characters with a meaning in YAML:\n${unclear.join("\n")}`);
       if (missing.length === 0) return;
       throw new Error(
-        `secrets of stack ${options.stack} are missing; set the variable, or add the value to the file (mode 0600):\n${missing.join("\n")}`,
+        `secrets of stack ${options.stack} are missing; run npx quorum secret set KEY --stack ${options.stack} for each, or set the variable, or add the value to the file (mode 0600):\n${missing.join("\n")}`,
       );
     },
   };

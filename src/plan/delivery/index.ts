@@ -9,6 +9,6 @@ export {
   toolTitles,
 } from "./tool-settings.ts";
 export { type ExpectedSecret, expectedSecret } from "./existing-secrets.ts";
-export { placeholderKeys, Placeholders, secretEntries } from "./placeholders.ts";
+export { isSecretPart, placeholderKeys, Placeholders, secretEntries } from "./placeholders.ts";
 export { externalSecret } from "./external-secret.ts";
 export { syncWaves } from "./sync-waves.ts";

@@ -40,3 +40,4 @@ export {
   volumeBackups,
   volumeBackupTimes,
 } from "./volume-backup.ts";
+export { secretStoreEntry, secretStoreInBackup, secretStoreName } from "./secret-store.ts";

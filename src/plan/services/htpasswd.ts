@@ -7,6 +7,8 @@ const cost = 8;
 const saltBytes = 16;
 /** bcrypt ignores the rest. */
 export const maxPasswordBytes = 72;
+/** Prefix of a password that is given as its bcrypt hash, which is all that a cluster knows of it. */
+export const hashedMark = "hashed:";
 
 /**
  * The lines of an htpasswd file, hashed with bcrypt, and deterministic.
@@ -20,8 +22,14 @@ export const maxPasswordBytes = 72;
 export function htpasswd(scope: string, users: Readonly<Record<string, string>>): string {
   const lines = Object.entries(users)
     .sort(byKey)
-    .map(([user, password]) => `${user}:${hashSync(password, saltOf(`${scope}/${user}`))}\n`);
+    .map(([user, password]) => `${user}:${passwordHash(scope, user, password)}\n`);
   return lines.join("");
+}
+
+/** The hash in a user's line of `htpasswd`. */
+export function passwordHash(scope: string, user: string, password: string): string {
+  const given = password.startsWith(hashedMark) ? password.slice(hashedMark.length) : "";
+  return /^\$2b\$\d\d\$[./\w]{53}$/.test(given) ? given : hashSync(password, saltOf(`${scope}/${user}`));
 }
 
 function saltOf(text: string): string {

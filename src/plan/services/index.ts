@@ -2,7 +2,7 @@ export { type ApiPermissions, permissionRules } from "./api-permissions.ts";
 export { environmentProblems, type GeneratedSecrets } from "./environment-checks.ts";
 export { serviceHints } from "./hints.ts";
 export { homeOf } from "./home.ts";
-export { htpasswd, maxPasswordBytes } from "./htpasswd.ts";
+export { hashedMark, htpasswd, maxPasswordBytes, passwordHash } from "./htpasswd.ts";
 export { type MountedDirectories, mountProblems } from "./mount-checks.ts";
 export { fileKey, placeFiles } from "./placed-files.ts";
 export { type LiveStatefulSet, podsWithDataProblems, uncountedStatefulSets } from "./pods-with-data.ts";
@@ -35,7 +35,14 @@ export { planSpread, type PodHost, podHosts, type Spreading } from "./spread.ts"
 export { planTermination } from "./termination.ts";
 export { podTolerations, type TolerationSettings } from "./tolerations.ts";
 export { userOf } from "./user.ts";
-export { podSelector, slugOf, versionedName, type VersionedWorkload, type VersionSettings, workloadsOf } from "./versions.ts";
+export {
+  podSelector,
+  slugOf,
+  versionedName,
+  type VersionedWorkload,
+  type VersionSettings,
+  workloadsOf,
+} from "./versions.ts";
 export { workloadProblems } from "./workload-checks.ts";
 export {
   type OtherAutoscaler,

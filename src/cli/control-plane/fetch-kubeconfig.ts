@@ -1,0 +1,26 @@
+import { HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
+import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
+import { workspace } from "../../engine/stack-file/load-stack.ts";
+import { planControlPlane } from "../../plan/control-plane/index.ts";
+import { adminKubeconfig, hostDirectory } from "../../plan/control-plane/layout/index.ts";
+import { lines, shellQuote } from "../../plan/util/index.ts";
+import { writePrivate } from "../../system/files.ts";
+import { addressOf, type OperationSettings, runOn } from "./run-operation.ts";
+
+/** Copies the kubeconfig from a stack's first host, if that has one. A new clone has none, and operations change its certificates. */
+export async function fetchKubeconfig(controlPlane: OperationSettings["controlPlane"], stack: string): Promise<void> {
+  const plan = planControlPlane(controlPlane);
+  // With a wrong address, that of another cluster must not replace the stack's.
+  const script = lines(
+    `[ "$(cat ${hostDirectory}/cluster)" = ${shellQuote(plan.clusterName)} ] || exit 1`,
+    `cat ${adminKubeconfig}`,
+  );
+  using ssh = new Ssh(workspace);
+  try {
+    const { code, stdout } = await runOn(ssh, addressOf(controlPlane, plan.first.name), script);
+    if (code === 0 && stdout.includes("clusters")) writePrivate(kubeconfigFile(workspace, stack), stdout);
+  } catch (error) {
+    // The command reports it when it needs the host.
+    if (!(error instanceof HostUnreachable)) throw error;
+  }
+}

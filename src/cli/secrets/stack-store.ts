@@ -1,0 +1,49 @@
+import type { Config } from "../../config/parse.ts";
+import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
+import type { Stack } from "../../engine/stack-file/load-stack.ts";
+import { attempt } from "../../plan/util/index.ts";
+import { fetchKubeconfig } from "../control-plane/fetch-kubeconfig.ts";
+import { openStackCluster } from "../open-cluster.ts";
+import { lacksKubeconfig } from "../open-engine.ts";
+import { openDeployedCluster } from "../releases/deployed-cluster.ts";
+import { listReleases, type StackId } from "../releases/release-store.ts";
+import { parseRelease, type Release } from "../releases/release.ts";
+import type { Run } from "../run.ts";
+import { type SecretKey, secretsInSections, storeNamespaces } from "./secret-keys.ts";
+import { readStore, type Store } from "./store.ts";
+
+/** A stack's store, with a client for its cluster. */
+export interface StackStore extends Store {
+  readonly kubectl: Kubectl;
+  readonly config: Config;
+  readonly id: StackId;
+}
+
+/** Gives a new clone the kubeconfig of the stack's own hosts, from Pulumi's state or from a host. @returns whether there is a cluster */
+export async function reachCluster(run: Run): Promise<boolean> {
+  if (!lacksKubeconfig(run) || (await openDeployedCluster(run)) !== undefined) return true;
+  const { controlPlane } = run.stack.config({ secrets: "available" });
+  // The hosts on this machine belong to one checkout.
+  if (
+    controlPlane.mode === "kubeadm" &&
+    !controlPlane.local &&
+    controlPlane.ssh.privateKey?.startsWith("unset:") !== true
+  )
+    await fetchKubeconfig(controlPlane, run.stack.name);
+  return !lacksKubeconfig(run);
+}
+
+export async function openStore(stack: Stack): Promise<StackStore> {
+  const { config, kubectl } = await openStackCluster(stack);
+  const id = { stack: stack.name, owner: config.owner };
+  return { ...(await readStore(kubectl, id, storeNamespaces(config))), kubectl, config, id };
+}
+
+/** The stored releases that can be read, the latest first, each with the secrets that it refers to. */
+export async function releasedSecrets({
+  kubectl,
+  id,
+}: StackStore): Promise<{ readonly release: Release; readonly secrets: readonly SecretKey[] }[]> {
+  const releases = (await listReleases(kubectl, id)).flatMap((object) => attempt(() => parseRelease(object)) ?? []);
+  return releases.map((release) => ({ release, secrets: secretsInSections(release.config) }));
+}

@@ -1,0 +1,220 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { type CommandRun, installedCopy } from "../../support/installed-copy.ts";
+import { fakeKubectl } from "../../support/served-programs.ts";
+import { broken } from "../../support/stored-cluster.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
+
+const runInClone = installedCopy();
+const unset = { secure: "unset" };
+const key = "services.web.secrets.env.PAY_KEY";
+const local = (value: string, name = "PAY_KEY") => ({ [`QUORUM_SECRET_SERVICES_WEB_SECRETS_ENV_${name}`]: value });
+
+interface Clone {
+  readonly edition?: number;
+  readonly version?: string;
+  readonly secrets?: object;
+  readonly web?: object;
+  readonly sections?: object;
+  readonly files?: Readonly<Record<string, string>>;
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+/** An empty cluster. Each command runs in a new clone, and fails the test if it prints a value. */
+async function team() {
+  const { cluster, writes } = await fakeKubectl();
+  const run = async (line: string, clone: Clone = {}) => {
+    const { edition = 4, version = "1", secrets = { PAY_KEY: unset } } = clone;
+    const web = {
+      image: `busybox@sha256:${"a".repeat(64)}`,
+      port: 8000,
+      env: { V: version },
+      secrets: { env: secrets },
+    };
+    const stack = {
+      ...{ edition, platform: "shared", controlPlane: { mode: "existing", context: "fake" } },
+      images: { registry: "registry.example.com" },
+      monitoring: { prometheus: { enabled: false } },
+      services: { web: { ...web, ...clone.web } },
+      ...clone.sections,
+    };
+    const files = { "Pulumi.live.yaml": stack, "cluster.live.yaml": "format: 1\n", ...clone.files };
+    writes.length = 0;
+    const result = await runInClone(`${line} --stack live`, files, clone.env);
+    expect(result.text + writes.join()).not.toMatch(/value-\w/);
+    return result;
+  };
+  const find = (name: string) =>
+    cluster.objects.filter(({ kind, metadata }) => kind === "Secret" && metadata.name === name);
+  const entries = (name: string) =>
+    Object.fromEntries(
+      Object.entries((find(name)[0]?.["data"] ?? {}) as Record<string, string>).map(([entry, text]) => [
+        entry,
+        atob(text),
+      ]),
+    );
+  return {
+    ...{ cluster, writes, run, entries },
+    set: (value: string, flags = "", clone: Clone = {}) =>
+      run(`secret set --env-file .env${flags}`, { ...clone, files: { ".env": `PAY_KEY=${value}\nDEBUG=1\n` } }),
+    running: () => entries("web-env"),
+    stores: () => find("quorum-secrets-live"),
+    deployment: () => JSON.stringify(cluster.objects.find(({ kind }) => kind === "Deployment")),
+  };
+}
+
+function expectOutput({ code, text }: CommandRun, expected: string | RegExp, expectedCode = 0): void {
+  expect(text).toMatch(expected);
+  expect(code, text).toBe(expectedCode);
+}
+
+test("a value that is set once serves every clone, and a new one reaches the pods without the checkout's code", async () => {
+  const { run, set, running, deployment, stores } = await team();
+  expectOutput(await set("value-1"), /skipped.*DEBUG[^]*stored in namespace apps\nno pod has changed/);
+  expectOutput(await run("up"), "release 1 is deployed");
+  expect(running()).toEqual({ PAY_KEY: "value-1" });
+
+  const before = deployment();
+  expectOutput(await set("value-2", "", { version: "edited" }), "the pods run with the new value");
+  expect(running()).toEqual({ PAY_KEY: "value-2" });
+  expect(deployment()).not.toBe(before);
+  expect(deployment()).not.toContain("edited");
+  expectOutput(await run("history"), /^ *2 .*secret PAY_KEY/m);
+  expectOutput(await run("preview --expect-no-changes"), "unchanged");
+
+  expectOutput(await set("value-3", " --stage"), "no pod has changed");
+  expectOutput(await run("rollback 1"), `the running value of ${key} stays`);
+  expect(running()).toEqual({ PAY_KEY: "value-2" });
+
+  const listed = await run("secret list --json");
+  expect(JSON.parse(listed.text.slice(0, listed.text.lastIndexOf("}") + 1))).toMatchObject({
+    secrets: [],
+    unconfigured: expect.any(Array) as unknown,
+    values: [{ key, source: "store", namespace: "apps", declared: true }],
+  });
+  expectOutput(await run("secret unset PAY_KEY"), /needed for a rollback to release 1.*add --yes/, 1);
+  expectOutput(await run("down"), "deleted");
+  expect(stores()).toEqual([]);
+});
+
+test("a stale local value is refused, and stays out with a warning before edition 4", async () => {
+  const { run, running, writes } = await team();
+  expectOutput(await run("up", { env: local("value-1") }), `stored in the cluster, for every clone: ${key}`);
+  expectOutput(
+    await run("up", { env: local("value-2") }),
+    /--set-secrets:\n.*_PAY_KEY has another value than the one stored by /,
+    1,
+  );
+  expect(writes).toEqual([]);
+  expectOutput(await run("up --set-secrets", { env: local("value-2") }), "gets the value of QUORUM_SECRET_");
+  expectOutput(await run("up", { edition: 3, env: local("value-1") }), /warning: .* an earlier value .*, which stays/);
+  expect(running()).toEqual({ PAY_KEY: "value-2" });
+  expectOutput(await run("up", { edition: 3, env: local("value-3") }), /warning: .* another value .*, and replaces it/);
+  expect(running()).toEqual({ PAY_KEY: "value-3" });
+});
+
+test("without a store, a rollback keeps the running value, whatever the checkout has", async () => {
+  const { cluster, run, running, stores, deployment } = await team();
+  await run("up", { edition: 3, env: local("value-1") });
+  await run("up", { edition: 3, env: local("value-2"), version: "later" });
+  cluster.remove(...stores());
+  const upgraded = cluster.objects;
+  const stale: readonly Clone[] = [
+    { env: local("value-1") },
+    { secrets: { PAY_KEY: "value-1" } },
+    { secrets: { PAY_KEY: { secure: "v1:c3RhbGU=:c3RhbGU=" } } },
+  ];
+  for (const clone of stale) {
+    cluster.remove(...cluster.objects);
+    cluster.put(...upgraded);
+    expectOutput(await run("rollback", { edition: 3, ...clone }), "release 3 is deployed");
+    expect(running()).toEqual({ PAY_KEY: "value-2" });
+    expect(deployment()).not.toContain("later");
+  }
+});
+
+test("a rollback has the value that a failed release removed, even if that was the first with a store", async () => {
+  const { cluster, run, running, stores } = await team();
+  await run("up", { secrets: { PAY_KEY: "value-1" }, edition: 3 });
+  expect(stores()).toEqual([]);
+  const renamed = { secrets: { NEW_KEY: unset }, version: broken, edition: 3 };
+  expectOutput(await run("up --timeout 1", { ...renamed, env: local("value-2", "NEW_KEY") }), "release 2 failed", 1);
+  expectOutput(await run("rollback", renamed), "release 3 is deployed");
+  expect(running()).toEqual({ PAY_KEY: "value-1" });
+
+  cluster.remove(...cluster.objects.filter(({ metadata }) => /^quorum-release-.*\.2$/.test(metadata.name)));
+  expectOutput(
+    await run("preview", { edition: 3 }),
+    "warning: nothing uses the stored secret services.web.secrets.env.NEW_KEY",
+  );
+  expectOutput(await run("secret unset NEW_KEY", { edition: 3 }), "removed from the store");
+});
+
+test("the store has no value that the app's namespace lacked, and a new clone deploys all the same", async () => {
+  const { run, entries, stores } = await team();
+  const clone = {
+    web: {
+      ingress: { host: "shop.example.com", basicAuth: { ana: unset } },
+      volumes: { data: { mountPath: "/data", storageGiB: 1, backup: true } },
+      args: ["--token", unset],
+    },
+    sections: {
+      backup: { repository: "s3:https://s3.example.com/shop", password: unset },
+      ingress: { className: "nginx", annotations: "nginx" },
+    },
+  };
+  const env = {
+    ...local("value-1"),
+    QUORUM_SECRET_SERVICES_WEB_ARGS_1: "value-$$(arg)",
+    QUORUM_SECRET_SERVICES_WEB_INGRESS_BASICAUTH_ANA: "value-login",
+    QUORUM_SECRET_BACKUP_PASSWORD: "value-backup",
+  };
+  expectOutput(
+    await run("up --target Deployment/web --target Ingress/web --target Secret/volume-backup", { ...clone, env }),
+    "release 1",
+  );
+  expect(stores()).toHaveLength(1);
+  const stored = entries("quorum-secrets-live")["secrets.json"];
+  expect(stored).toContain("value-$$(arg)");
+  expect(stored).not.toMatch(/value-login|value-backup/);
+  const preview = await run("preview", clone);
+  expectOutput(preview, "unchanged");
+  expect(preview.text).not.toMatch(/^ *~/m);
+  const stale = { ...env, QUORUM_SECRET_BACKUP_PASSWORD: "value-old" };
+  expectOutput(
+    await run("up", { ...clone, env: stale }),
+    /:\n {2}backup\.password: .* than that of Secret apps\/volume-backup\n/,
+    1,
+  );
+});
+
+test("the Pulumi CLI encrypts a new value, and gets the running one for a rollback", async () => {
+  const { run, set } = await team();
+  await run("up", { env: local("value-1") });
+  await run("up --set-secrets", { env: local("value-2"), version: "later" });
+  const calls = join(temporaryDirectory(), "calls");
+  fakeProgram(
+    "pulumi",
+    `case "$1 $2" in
+  "stack export") echo '{"deployment": {}}';;
+  "stack output" | "config --json") echo '{}';;
+  "config set") echo "$5 $(cat)" >>${calls};;
+  "up "*) cat Pulumi.live.yaml >>${calls};;
+esac`,
+  );
+  const clone = { secrets: { PAY_KEY: { secure: "v1:c3RhbGU=:c3RhbGU=" } }, env: { PULUMI_BACKEND_URL: "s3://state" } };
+  expectOutput(await run("rollback --engine cli", clone), "rolling back to release 1");
+  expect(readFileSync(calls, "utf8")).toContain(`quorum:${key} value-2\n`);
+  expect(readFileSync(calls, "utf8")).not.toContain("c3RhbGU");
+  expectOutput(await set("value-3", " --engine cli", clone), "encrypted into Pulumi.live.yaml");
+  expect(readFileSync(calls, "utf8")).toContain(`quorum:${key} value-3\n`);
+});
+
+test("a value among the arguments is not repeated, and a $ in an env file is not expanded", async () => {
+  const { run, set, writes } = await team();
+  expectOutput(await run("secret set PAY_KEY=value-1"), "takes only a name", 1);
+  expectOutput(await set("value-$HOME"), "put the value in single quotes", 1);
+  expect(writes).toEqual([]);
+});
