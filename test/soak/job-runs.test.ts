@@ -1,17 +1,23 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ensureImages } from "../../src/local/local-images.ts";
 import { OwnStack, type Sections } from "../e2e/support/own-stack.ts";
-import { type CommandResult, kubectl, list, quorum } from "../e2e/support/quorum.ts";
+import { type CommandResult, eventually, kubectl, list, quorum } from "../e2e/support/quorum.ts";
 
 const stack = new OwnStack("jobs");
 /** Far in the future, so that only the test starts runs. */
 const schedule = "0 0 1 1 *";
 const once = { image: "perl", command: ["perl", "-e", "print 6 * 7"], ttlSeconds: 3600 };
+const shell = (script: string) => ({ schedule, image: "busybox", command: ["sh", "-c", script] });
+const hangs = { ...shell("echo step 1 done; echo waiting for a lock; sleep 3000"), activeDeadlineSeconds: 15 };
 const jobs = {
   wake: { schedule, call: "metricsdemo/api/job/run/wakeUp" },
   astray: { schedule, call: "metricsdemo/nowhere", callRetries: 1, backoffLimit: 0 },
   paused: { schedule, call: "metricsdemo/api/job/run/wakeUp", suspend: true },
   once,
+  hangs,
+  retried: { ...shell("echo try in $HOSTNAME; exit 3"), backoffLimit: 1 },
+  brief: { ...shell("echo bye"), ttlSeconds: 0 },
+  replaced: { ...shell("trap exit TERM; echo begin; sleep 3000 & wait"), concurrencyPolicy: "Replace" },
 };
 
 function sections(more: Record<string, unknown> = {}): Sections {
@@ -21,14 +27,19 @@ function sections(more: Record<string, unknown> = {}): Sections {
 
 /** `npx quorum job`, which has no engine. */
 async function job(...words: string[]): Promise<CommandResult> {
-  return quorum(["job", ...words, ...stack.flags(sections()).slice(0, 4)]);
+  return command("job", ...words);
 }
+
+/** The stack's options are only written once, as commands run at the same time. */
+const options = stack.flags(sections()).slice(0, 4);
+const command = (...words: string[]) => quorum([...words, ...options]);
+const runsOf = (name: string) => list("jobs", stack.apps, `quorum.dev/job=${name}`);
 
 const onceJobs = () => list("jobs", stack.apps, "quorum.dev/job=once");
 const jobOf = async () => (await onceJobs()).map(({ metadata }) => metadata.name);
 
 beforeAll(async () => {
-  await ensureImages(["node", "perl"], console.log);
+  await ensureImages(["node", "perl", "busybox"], console.log);
   await stack.up(sections());
 });
 
@@ -61,12 +72,50 @@ describe("a job with a schedule", () => {
     expect(code).toBe(1);
   });
 
-  it("is listed with its next run and its last success", async () => {
+  it("shows the log of each of its pods once", async () => {
+    const { code, stdout } = await job("run", "retried");
+    const pods = [...stdout.matchAll(/^try in (\S+)$/gm)].map(([, pod]) => pod);
+    expect([code, pods.length, new Set(pods).size], stdout).toEqual([1, 2, 2]);
+    expect(stdout).toMatch(/failed with exit code 3\n$/);
+  });
+
+  it("has a result although its TTL deletes it at once", async () => {
+    expect(await job("run", "brief")).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/succeeded\n$/) as string,
+    });
+  });
+
+  it("that is watched until its deadline keeps its last lines, in any edition", async () => {
+    const { code, stdout } = await job("run", "hangs");
+    expect([code, stdout]).toEqual([
+      1,
+      expect.stringMatching(/^step 1 done\nwaiting for a lock\nhangs was stopped after/),
+    ]);
+    expect((await command("logs", "hangs")).stdout).toBe("hangs | step 1 done\nhangs | waiting for a lock\n");
+    expect((await command("status", "hangs")).stdout).toMatch(/was stopped after[^]*\| waiting for a lock/);
+  });
+
+  it("with Replace stops the active run first", async () => {
+    const first = job("run", "replaced");
+    await eventually("the first run", 120, async () => (await list("pods", stack.apps, "app=replaced"))[0]);
+    const second = await job("run", "replaced", "--timeout", "10");
+    expect(second.stdout).toMatch(/^stopping Job \S+, as concurrencyPolicy is Replace$/m);
+    expect(second.stderr).toContain("follow it with npx quorum logs replaced --follow");
+    expect((await first).stdout).toMatch(/was deleted or replaced before it had a result\n$/);
+    expect(await runsOf("replaced")).toHaveLength(1);
+  });
+
+  it("is listed with its next run and its last result", async () => {
     const { stdout } = await job("list");
-    expect(stdout).toMatch(/^wake +0 0 1 1 \* Etc\/UTC +\d{4}-01-01 00:00 +\d{4}-\d\d-\d\d \d\d:\d\d$/m);
-    expect(stdout).toMatch(/^astray .* never$/m);
-    expect(stdout).toMatch(/^paused .* none +never +suspended$/m);
-    expect(stdout).toMatch(/^once +once +none +\d{4}-.* succeeded$/m);
+    const time = String.raw`\d{4}-\d\d-\d\d \d\d:\d\d`;
+    expect(stdout).toMatch(
+      new RegExp(String.raw`^wake +0 0 1 1 \* Etc/UTC +\d{4}-01-01 00:00 +${time} +succeeded +${time}$`, "m"),
+    );
+    expect(stdout).toMatch(/^astray .* failed +never$/m);
+    expect(stdout).toMatch(/^replaced .* running +never$/m);
+    expect(stdout).toMatch(/^paused .* none +none +never +never +suspended$/m);
+    expect(stdout).toMatch(/^once +once +none .* succeeded +\d{4}-/m);
   });
 });
 
@@ -98,4 +147,53 @@ describe("a job that runs once", () => {
     const { stdout } = await stack.up(sections(changed));
     expect(stdout).toMatch(/^- batch\/v1 Job jobs-apps\/failing-[0-9a-f]{10}$/m);
   });
+});
+
+describe("a job that is due every minute", () => {
+  const everyMinute = "* * * * *";
+  const more = {
+    invoices: { ...shell("echo begin; sleep 75; echo end"), schedule: everyMinute, suspend: true },
+    ignores: { ...hangs, schedule: everyMinute },
+    // A process that is not the container's first one ends on SIGTERM.
+    obeys: { ...hangs, schedule: everyMinute, pod: { shareProcessNamespace: true } },
+  };
+  beforeAll(() => stack.up({ ...sections(more), edition: 4 }));
+
+  it("with Forbid has one run for three users, and the schedule starts none beside it", async () => {
+    const users = [job("run", "invoices"), job("run", "invoices"), job("run", "invoices", "--timeout", "5")];
+    expect((await users[2])?.stderr).toContain("keeps running; run the command again before it ends to follow it");
+    await kubectl(["patch", "cronjob/invoices", "-n", stack.apps, "-p", '{"spec":{"suspend":false}}']);
+    const ended = await Promise.all([...users.slice(0, 2), job("run", "invoices")]);
+    const results = ended.map(({ stdout }) => /^begin\nend\n(Job \S+ succeeded)$/m.exec(stdout)?.[1] ?? stdout);
+    expect(new Set(results)).toEqual(new Set([expect.stringMatching(/^Job \S+-run-\w+ succeeded$/)]));
+    const scheduled = await eventually("the run that was due", 120, async () =>
+      (await runsOf("invoices")).find(({ metadata }) => !metadata.name.includes("-run-")),
+    );
+    const manual = (await runsOf("invoices")).filter(({ metadata }) => metadata.name.includes("-run-"));
+    expect(
+      manual.map(({ status }) => String(status["completionTime"]) <= scheduled.metadata.creationTimestamp),
+    ).toEqual([true]);
+    expect((await job("run", "invoices", "--timeout", "1")).stdout).toContain(
+      `following Job ${stack.apps}/${scheduled.metadata.name}`,
+    );
+  });
+
+  it.each(["ignores", "obeys"])(
+    "that %s SIGTERM is explained after its deadline, although no one watched",
+    async (name) => {
+      await kubectl(["patch", `cronjob/${name}`, "-n", stack.apps, "-p", '{"spec":{"suspend":true}}']);
+      const runs = await eventually("the end of its runs", 180, async () => {
+        const all = await runsOf(name);
+        return all.length > 0 && all.every(({ status }) => JSON.stringify(status).includes('"type":"Failed"'))
+          ? all
+          : undefined;
+      });
+      expect(await list("pods", stack.apps, `app=${name}`)).toHaveLength(runs.length);
+      expect((await command("logs", name)).stdout).toContain("| waiting for a lock");
+      expect((await command("status", name)).stdout).toMatch(
+        /was stopped after 15 s.*\n +\| step 1 done\n +\| waiting for a lock/,
+      );
+      expect((await job("list")).stdout).toMatch(new RegExp(`^${name} .* failed +never`, "m"));
+    },
+  );
 });
