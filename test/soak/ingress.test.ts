@@ -6,24 +6,13 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ensureImages } from "../../src/local/local-images.ts";
 import { run } from "../../src/system/run.ts";
-import { goProgram } from "../../src/local/toolchain/programs.ts";
 import { editedDev, eventually, kubectl, setPath, succeed, tryKubectl } from "../e2e/support/quorum.ts";
-import { projectRoot } from "../../src/system/paths.ts";
+import { addGatewayKinds } from "./support/gateway-kinds.ts";
 
 const httpPort = 8081;
 const httpsPort = 443;
 const directory = mkdtempSync(join(tmpdir(), "quorum-ingress-"));
 const names = { metricsdemo: "shop.example.com", gate: "gate.example.com" };
-/** The Gateway API kinds that the controller reads. A cluster with HTTPRoutes has them; a new cluster does not. */
-const kinds = [
-  "gatewayclasses",
-  "gateways",
-  "httproutes",
-  "grpcroutes",
-  "tlsroutes",
-  "referencegrants",
-  "backendtlspolicies",
-];
 let definitions: string[] = [];
 
 function withIngress(): string {
@@ -63,15 +52,7 @@ async function certificate(service: keyof typeof names): Promise<void> {
 }
 
 beforeAll(async () => {
-  const part = join(projectRoot, "src/local/toolchain/traefik");
-  const module = await run(goProgram(), ["mod", "download", "-json", "sigs.k8s.io/gateway-api"], { cwd: part });
-  const { Dir } = JSON.parse(module) as { Dir: string };
-  definitions = kinds.flatMap((kind) => [
-    "-f",
-    join(Dir, "config/crd/standard", `gateway.networking.k8s.io_${kind}.yaml`),
-  ]);
-  await kubectl(["apply", "--server-side", ...definitions]);
-  await kubectl(["wait", "--for=condition=Established", ...definitions]);
+  definitions = await addGatewayKinds(kubectl);
   expect(await ensureImages(["traefik"], () => undefined)).toEqual([]);
   await Promise.all([certificate("metricsdemo"), certificate("gate")]);
   await succeed(["up", "--config-file", withIngress()]);

@@ -1,11 +1,9 @@
 import { spawn } from "node:child_process";
-import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { run } from "../../src/system/run.ts";
-import { goProgram } from "../../src/local/toolchain/programs.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
+import { addGatewayKinds } from "./support/gateway-kinds.ts";
 import { declared, type Map, Msgd, notify, PayChain, paySections, times } from "./support/pay-chain.ts";
 import { projectRoot } from "../../src/system/paths.ts";
 
@@ -53,20 +51,6 @@ afterAll(async () => {
   await own.remove();
   await msgd?.end();
 });
-
-/** Installs the Gateway API CRDs, from the module that Istio is built with. */
-async function addGatewayKinds(): Promise<void> {
-  const part = join(projectRoot, "src/local/toolchain/traefik");
-  const module = await run(goProgram(), ["mod", "download", "-json", "sigs.k8s.io/gateway-api"], { cwd: part });
-  const { Dir } = JSON.parse(module) as { Dir: string };
-  const directory = join(Dir, "config/crd/standard");
-  const files = readdirSync(directory).filter((name) =>
-    /_(gatewayclasses|gateways|httproutes|referencegrants)\.yaml$/.test(name),
-  );
-  const named = files.flatMap((name) => ["-f", join(directory, name)]);
-  await own.kubectl(["apply", "--server-side", ...named]);
-  await own.kubectl(["wait", "--for=condition=Established", ...named]);
-}
 
 /** The behavior of svcb's route table, as its callers observe it. */
 async function measured() {
@@ -161,7 +145,7 @@ describe("a route table", () => {
     const asIstio = await measured();
     console.log("istio", JSON.stringify(asIstio));
     expect(asIstio.exact).toEqual(expected);
-    await addGatewayKinds();
+    await addGatewayKinds((args) => own.kubectl(args));
     own.change({ sections: sections({ route: { api: "gateway", ...table } }) });
     await own.up();
     const gone = ["get", "virtualservices.networking.istio.io", "-n", "apps", "-o", "name"];
