@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { ConnectablePods } from "../../src/plan/connections/index.ts";
 import { callEnvironment, type CallSettings, jobLabel } from "../../src/plan/jobs/index.ts";
 import { mergePod } from "../../src/plan/objects/index.ts";
-import { podTolerations, type ResourceSettings } from "../../src/plan/services/index.ts";
+import { podTolerations, type ResourceSettings, sameNodeRule } from "../../src/plan/services/index.ts";
 import { derive } from "../platform/derive.ts";
 import { createAccount, needsToken } from "../workload/account.ts";
 import type { PlacementArgs, ResourceArgs, SecretArgs, WorkloadArgs } from "../workload/args.ts";
@@ -69,6 +69,8 @@ export interface JobArgs {
   readonly serviceAccount?: WorkloadArgs["serviceAccount"];
   /** Nodes that its pods can run on. @default any node without taints */
   readonly placement?: Pick<PlacementArgs, "nodeSelector" | "tolerations">;
+  /** Labels `app` of the pods on whose node these must run, as they share a ReadWriteOnce claim; with their own. @default any node */
+  readonly sameNodeAs?: WorkloadArgs["sameNodeAs"];
   /** Pods that can run at the same time. @default 1 */
   readonly parallelism?: number | undefined;
   /** Pods that must succeed. @default 1 */
@@ -179,6 +181,7 @@ function podSpec(args: JobArgs, { name, account, script, files, claimed }: JobPa
     ...(priorityClassName === undefined ? {} : { priorityClassName }),
     ...(Object.keys(nodeSelector).length > 0 && { nodeSelector: { ...nodeSelector } }),
     ...podTolerations(tolerations),
+    ...sameNodeRule(args.sameNodeAs),
     containers: [
       {
         name,

@@ -264,10 +264,12 @@ export interface WorkloadArgs {
   readonly annotations?: Strings;
   /** Update strategy of a Deployment. @default RollingUpdate, or Recreate if a volume can only be attached to one pod */
   readonly strategy?: "Recreate" | "RollingUpdate" | undefined;
+  /** Labels `app` of the pods on whose node these must run, as they share a ReadWriteOnce claim; with their own. @default any node */
+  readonly sameNodeAs?: readonly string[] | undefined;
   /** Seconds without progress after which a rollout of a Deployment has failed. @default 300 */
   readonly progressSeconds?: number | undefined;
-  /** Whether a failed rollout is rolled back automatically: an annotation requests it from the engine. @default false */
-  readonly rollback?: boolean;
+  /** Whether a failed rollout is rolled back automatically: an annotation requests it from the engine. With `release`, also if another workload fails. @default false */
+  readonly rollback?: boolean | "release" | undefined;
   /** Startup, readiness and liveness probes. */
   readonly probes?: ProbeArgs | false | undefined;
   /** Hostname of external requests, which HTTP probes send, unless there is a role. @default the pod's address */

@@ -38,7 +38,7 @@ export function createController(
   const isAutoscaled = replicas === undefined && plan.kind !== "DaemonSet";
   const annotations = {
     ...args.annotations,
-    ...((args.rollback ?? false) && { "quorum.dev/rollback": "true" }),
+    ...((args.rollback ?? false) !== false && { "quorum.dev/rollback": String(args.rollback) }),
     // Makes the end of autoscaling a change of this object, even if the number of replicas stays the same.
     ...(isAutoscaled && { "quorum.dev/replicas": "autoscaled" }),
   };

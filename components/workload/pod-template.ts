@@ -9,6 +9,7 @@ import {
   podTolerations,
   portsOf,
   type ResourceSettings,
+  sameNodeRule,
   serviceDefaults,
   serviceResources,
   type Spreading,
@@ -87,6 +88,7 @@ function podSpec(parts: PodParts, plan: WorkloadPlan, args: WorkloadArgs): PodSp
     ...process.pod,
     ...(priorityClassName !== undefined && { priorityClassName }),
     ...scheduling(podSelector(serviceName, parts.version), plan, args.placement ?? {}),
+    ...sameNodeRule(args.sameNodeAs),
     securityContext: {
       ...process.securityContext,
       // Images for arbitrary user IDs make their directories writable for the group root.

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { basename } from "node:path";
 import { chooseEngine, type CliChoice, type EngineChoice, missingState } from "../engine/choose-engine.ts";
 import { serviceNamespaces } from "../engine/diagnosis/cause.ts";
+import { visitorRequests } from "../engine/rollout/answers.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { PushedImage } from "../engine/images/image.ts";
 import {
@@ -181,6 +182,7 @@ export async function openSession(run: Run, secrets: "required" | "available" = 
     },
     timeoutSeconds: deployTimeoutSeconds(options, config),
     services: serviceNamespaces(config),
+    visitors: visitorRequests(config),
     existing: options.existing,
     targets: options.targets ?? [],
     checkEngine: run.engine?.isUnchecked === true ? (kubectl) => refuseOtherEngine(run, kubectl) : undefined,

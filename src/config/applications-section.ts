@@ -12,6 +12,7 @@ import type { EditionDefaults } from "./schema/editions.ts";
 import { sections } from "./schema/sections.ts";
 import { jobName, jobSchema } from "./schema/jobs.ts";
 import { serviceName, serviceSchema } from "./schema/services.ts";
+import { withSharedClaims } from "./shared-claims.ts";
 import { resolveAliases } from "./aliases.ts";
 import { withoutCommonKeys } from "./version-keys.ts";
 
@@ -77,21 +78,33 @@ export function readApplications(
     return job;
   };
   const isBuilt = (name: string) => builds.includes(name);
-  return {
+  const completed = {
     services: mapValues(services, (item, name) =>
       withAccount(
         "services",
         name,
-        withProgress(withClientsInMesh(completeService(item, known, isBuilt), defaults), defaults),
+        withRollback(
+          withProgress(withClientsInMesh(completeService(item, known, isBuilt), defaults), defaults),
+          defaults,
+        ),
       ),
     ),
     jobs: mapValues(jobs, (item, name) => withAccount("jobs", name, withOwnRetries(name, completeJob(item)))),
   };
+  const { problems, warnings, ...workloads } = withSharedClaims(completed, known, defaults);
+  note(problems);
+  warn(warnings);
+  return workloads;
 }
 
 function withProgress(service: Service, { waitsForStartup }: EditionDefaults): Service {
   const seconds = waitsForStartup && service.kind === "Deployment" ? slowStartSeconds(service) : undefined;
   return seconds === undefined ? service : { ...service, progressSeconds: service.progressSeconds ?? seconds };
+}
+
+/** From edition 4 on, the key stays unset, as only a request for it deserves a warning where it has no effect. */
+function withRollback(service: Service, { keepsServing }: EditionDefaults): Service {
+  return keepsServing ? service : { ...service, rollback: service.rollback ?? false };
 }
 
 function withClientsInMesh(service: Service, { clientsInMesh }: EditionDefaults): Service {

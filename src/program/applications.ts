@@ -163,6 +163,7 @@ function createService(
       pod: withImages(service.pod, images.of),
       versions: service.versions && versionsOf(service.versions, images),
       ...trafficArgs(service, config),
+      rollback: service.rollback !== false && defaultsOf(config.edition).keepsServing ? "release" : service.rollback,
       besideProxy: isMeshed(config.mesh) && isMember(service),
       hostname: service.ingress && requestedHostname(service.ingress),
       throughGateway: service.ingress?.api === "HTTPRoute" && config.ingress.controller !== "istio",

@@ -78,7 +78,7 @@ export function pathProblems(files: readonly { readonly path: string }[]): strin
 export function deliveryWarnings({ services, jobs }: Config, tool: DeliveryTool): string[] {
   const named = (is: (service: Config["services"][string]) => boolean) =>
     Object.keys(services).filter((name) => is(services[name] as Config["services"][string]));
-  const rollback = named((service) => service.rollback);
+  const rollback = named((service) => service.rollback === true);
   const canary = named((service) => service.canary !== undefined);
   const title = toolTitles[tool];
   return [

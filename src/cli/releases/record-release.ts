@@ -14,6 +14,7 @@ import type { Run } from "../run.ts";
 import { appContent } from "./app-content.ts";
 import { recheckCheckout } from "./check-checkout.ts";
 import { describeCommit } from "./checkout.ts";
+import { readServing, type Serving, servingLine } from "./serving.ts";
 import { publishRelease } from "./publish-release.ts";
 import { releaseChanges } from "./release-changes.ts";
 import { withoutSecrets } from "./release-secrets.ts";
@@ -44,6 +45,8 @@ interface Started {
   readonly id: ReleaseOwner;
   readonly release: Release;
   readonly earlier: readonly KubeObject[];
+  /** The pods that served before it, if a deployed release has any. */
+  readonly serving: Serving | undefined;
 }
 
 /**
@@ -113,8 +116,8 @@ async function startRelease(run: Run, rollout: Rollout): Promise<Started | undef
     changes,
     ...content,
   };
-  await createRelease(kubectl, id, release);
-  return { kubectl, config, id, release, earlier };
+  const [serving] = await Promise.all([running && readServing(kubectl, config), createRelease(kubectl, id, release)]);
+  return { kubectl, config, id, release, earlier, serving };
 }
 
 /** What a run deploys. @param earlier the releases before it, the latest first */
@@ -156,11 +159,19 @@ async function finishRelease(started: Started, result: Release["result"], log: R
     updateRelease(kubectl, id, { ...release, result }),
     deleteReleases(kubectl, id, expiredReleases(earlier)),
   ]);
-  const name = releaseName(release);
-  const canRollBack = release.rollbackTo === undefined && lastDeployed(earlier) !== undefined;
-  if (result === "failed")
-    return `${name} failed${canRollBack ? `; to undo it: npx quorum rollback --stack ${id.stack}` : ""}`;
-  return `${name} is ${result === "partial" ? "partly " : ""}deployed`;
+  if (result === "failed") return failureLine(started);
+  return `${releaseName(release)} is ${result === "partial" ? "partly " : ""}deployed`;
+}
+
+/** Says what serves now, and how to undo the rest. */
+async function failureLine({ kubectl, config, id, release, earlier, serving }: Started): Promise<string> {
+  const deployed = lastDeployed(earlier);
+  const now = serving && (await readServing(kubectl, config));
+  const state =
+    deployed && serving && now && servingLine(serving, now, { old: releaseNumberOf(deployed), failed: release.number });
+  const undo =
+    deployed !== undefined && release.rollbackTo === undefined && `to undo it: npx quorum rollback --stack ${id.stack}`;
+  return [`${releaseName(release)} failed`, state, undo].filter((part) => typeof part === "string").join("; ");
 }
 
 /** The references of the stack's builds: as they were built, or pinned in its file. */

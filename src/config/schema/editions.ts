@@ -46,6 +46,10 @@ export interface EditionDefaults {
   readonly refusesOtherSecrets: boolean;
   /** Whether `up` refuses a checkout that is older than the running release, and a build that would replace promoted images. */
   readonly protectsRunningRelease: boolean;
+  /** Whether the pods that share a ReadWriteOnce claim run on one node, and its service then has rolling updates. */
+  readonly sharesClaims: boolean;
+  /** Whether a release fails if it only answers visitors with 5xx, and a failed one is rolled back by default. */
+  readonly keepsServing: boolean;
 }
 
 const first: EditionDefaults = {
@@ -71,6 +75,8 @@ const first: EditionDefaults = {
   keepsStoppedPods: false,
   refusesOtherSecrets: false,
   protectsRunningRelease: false,
+  sharesClaims: false,
+  keepsServing: false,
 };
 const second: EditionDefaults = {
   ...first,
@@ -102,6 +108,8 @@ const fourth: EditionDefaults = {
   keepsStoppedPods: true,
   refusesOtherSecrets: true,
   protectsRunningRelease: true,
+  sharesClaims: true,
+  keepsServing: true,
 };
 
 /** An edition never changes once it is released: a new default needs a new edition. docs/upgrading.md lists them. */

@@ -312,7 +312,7 @@ export const serviceSchema = mapping({
   )
     .optional()
     .describe(
-      "Update strategy of a Deployment. Default: RollingUpdate; Recreate if a volume can only be used by one pod.",
+      "Update strategy of a Deployment. With a ReadWriteOnce volume, RollingUpdate keeps the pods on one node, and is refused for known databases. Default: RollingUpdate; Recreate with such a volume, unless a second workload mounts it (edition 4).",
     ),
   progressSeconds: integer(30, 3600, 300)
     .optional()
@@ -320,7 +320,11 @@ export const serviceSchema = mapping({
     .describe(
       "Time without progress after which the rollout of a Deployment has failed. Default: 300; from edition 3 on at least a minute more than a `probes.startupSeconds` that you set.",
     ),
-  rollback: flag().default(false).describe("Whether a failed rollout is rolled back automatically."),
+  rollback: flag()
+    .optional()
+    .describe(
+      "Whether a failed rollout is rolled back automatically; from edition 4 on also if another part of the release fails. Default: true from edition 4 on, otherwise false.",
+    ),
   gracePeriodSeconds: integer(10, 3600, 30)
     .default(podGraceSeconds)
     .register(aliases, { names: ["terminationGracePeriodSeconds"] })

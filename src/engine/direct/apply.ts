@@ -21,6 +21,7 @@ import { timed } from "../../system/phases.ts";
 import type { Wave } from "../runtime/waves.ts";
 import { takeKubectlFields } from "../inventory/kubectl-fields.ts";
 import { reportTask, verboseOnly } from "../../system/progress.ts";
+import { AnswerWatch, type VisitorRequest } from "../rollout/answers.ts";
 import { reportUnready, runsPods } from "../rollout/workload-tasks.ts";
 
 export interface ApplySettings extends WatchSettings {
@@ -30,6 +31,8 @@ export interface ApplySettings extends WatchSettings {
   /** Called when all objects are applied; it runs while the engine waits for them. @default none */
   readonly applied?: (() => Promise<void>) | undefined;
   readonly log: (line: string) => void;
+  /** @default no pod is asked */
+  readonly visitors?: readonly VisitorRequest[] | undefined;
 }
 
 /** An earlier `down` or another user may still be deleting objects that the program has again. */
@@ -80,7 +83,8 @@ export async function applyPlan(
   const restore = restoreByApply(kubectl, plan.changes);
   const jobs = new OneOffJobs(kubectl, home, plan.changes, during);
   const others = plan.changes.map(({ object }) => identityOf(object));
-  const waiting = { others, ...settings, assertLease, jobs, before: goodStates, restore };
+  const answers = await AnswerWatch.start(settings, plan.changes);
+  const waiting = { others, ...settings, answers, assertLease, jobs, before: goodStates, restore };
   const wait = (objects: readonly DesiredObject[]) => {
     const { ended } = jobs;
     const existing = objects.filter(({ key }) => !ended.has(key));

@@ -77,6 +77,7 @@ async function applyObjects(
       home,
       timeoutSeconds,
       services,
+      visitors: session.visitors,
       applied: applied && (() => applied(outputs)),
       log,
     });

@@ -16,7 +16,14 @@ export interface GoodState {
 export const rollbackAnnotation = "quorum.dev/rollback";
 
 export function rollsBack(object: KubeObject): boolean {
-  return servingKinds.has(object.kind) && annotationsOf(object)[rollbackAnnotation] === "true";
+  return (
+    (servingKinds.has(object.kind) && annotationsOf(object)[rollbackAnnotation] === "true") || followsRelease(object)
+  );
+}
+
+/** Whether a workload is also rolled back if another part of its release fails. */
+export function followsRelease(object: KubeObject): boolean {
+  return servingKinds.has(object.kind) && annotationsOf(object)[rollbackAnnotation] === "release";
 }
 
 /** The state of every ready workload among these, by key, as a rollback target. */

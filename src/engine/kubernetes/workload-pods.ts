@@ -54,7 +54,8 @@ function created(pod: KubeObject): string {
   return typeof time === "string" ? time : "";
 }
 
-function revisionOf(pod: KubeObject): string {
+/** Identifies the template that a pod was created from. */
+export function revisionOf(pod: KubeObject): string {
   const labels = pod.metadata.labels ?? {};
   return labels["pod-template-hash"] ?? labels["controller-revision-hash"] ?? "";
 }

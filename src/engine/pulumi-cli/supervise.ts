@@ -5,10 +5,11 @@ import { findLosses, lossLines } from "../inventory/data-loss.ts";
 import { readInventory } from "../inventory/inventory.ts";
 import { withoutKubectlFields } from "../inventory/kubectl-fields.ts";
 import type { Kubectl, KubectlTarget } from "../kubernetes/kubectl.ts";
-import { type GoodState, readGoodStates, rollsBack } from "../kubernetes/last-good.ts";
+import { readGoodStates, rollsBack } from "../kubernetes/last-good.ts";
 import { annotationsOf, servingKinds } from "../kubernetes/live-fields.ts";
 import { kubectlFieldsLines } from "../planner/report.ts";
-import { restoreByReplace, waitOrRollBack } from "../rollout/rollback.ts";
+import { AnswerWatch } from "../rollout/answers.ts";
+import { restoreByReplace, type RollbackSettings, waitOrRollBack } from "../rollout/rollback.ts";
 import { identityOf, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
 import { unknown } from "../runtime/registration.ts";
 import { openCluster, type Session } from "../session/session.ts";
@@ -49,7 +50,8 @@ export async function supervise(
   if (cluster === undefined) {
     const { failure, access } = await write();
     const lines =
-      access && (await checkWorkloads(session, await openCluster(session, access), awaited, failure, new Map()));
+      access &&
+      (await checkWorkloads(session, await openCluster(session, access), awaited, failure, { before: new Map() }));
     return refuseFailure([failure, lines]);
   }
   const { kubectl, plan, inventory } = cluster;
@@ -62,6 +64,7 @@ export async function supervise(
     });
   await stopReplaced(plan.replaced ?? [], { kubectl, timeoutSeconds, log });
   const before = await readGoodStates(kubectl, changes.flatMap(({ live }) => live ?? []).filter(rollsBack));
+  const answers = await AnswerWatch.start({ ...session, kubectl }, changes);
   const read = () => findWorkloads(cluster, objects, [{ apiVersion: "batch/v1", kind: "Job" }]);
   const { result, lines: causes } = await diagnoseDuring(write, read, { ...session, kubectl });
   // Pulumi's provider neither shows nor removes the fields that kubectl added.
@@ -70,7 +73,7 @@ export async function supervise(
       const transfer = (live: KubeObject) => withoutKubectlFields(live, object);
       await replaceAll(kubectl, await kubectl.get([identityOf(object)]), { transfer, isLeft: () => true });
     }
-  const broken = await checkWorkloads(session, kubectl, awaited, result.failure, before);
+  const broken = await checkWorkloads(session, kubectl, awaited, result.failure, { before, answers });
   refuseFailure([result.failure, ...causes.filter((line) => broken?.includes(line) !== true), broken]);
   if (inventory === undefined) return;
   // From now on Pulumi's state counts, and the inventory would give the direct engine an outdated view of the stack.
@@ -92,14 +95,22 @@ async function checkWorkloads(
   kubectl: Kubectl,
   objects: readonly ObjectIdentity[],
   failure: string | undefined,
-  before: ReadonlyMap<string, GoodState>,
+  earlier: Pick<RollbackSettings, "before" | "answers">,
 ): Promise<string | undefined> {
   const isAwaited = (workload: KubeObject) =>
     rollsBack(workload) || (failure === undefined && annotationsOf(workload)["pulumi.com/skipAwait"] !== "true");
   try {
     const workloads = await kubectl.get(objects.filter(({ kind }) => servingKinds.has(kind)));
     const restore = restoreByReplace(kubectl);
-    await waitOrRollBack(workloads.filter(isAwaited), { kubectl, log, timeoutSeconds, services, before, restore });
+    await waitOrRollBack(workloads.filter(isAwaited), {
+      kubectl,
+      log,
+      timeoutSeconds,
+      services,
+      restore,
+      others: objects,
+      ...earlier,
+    });
     return undefined;
   } catch (error) {
     if (!(error instanceof Error) || error.name === "Interrupted") throw error;

@@ -1,6 +1,8 @@
+import { knownImages } from "../../config/read-known-images.ts";
+import { claimUsers } from "../../plan/workloads/index.ts";
 import type { ObjectChange } from "../planner/changes.ts";
 import { type Kubectl, KubectlError, LiveObjects, NoResponseError } from "../kubernetes/kubectl.ts";
-import { type GoodState, rollsBack, servingTemplate } from "../kubernetes/last-good.ts";
+import { followsRelease, type GoodState, rollsBack, servingTemplate } from "../kubernetes/last-good.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
 import { NotReadyError, type WaitSettings, waitUntilReady } from "./wait.ts";
 import { withoutKeys } from "../../plan/util/index.ts";
@@ -28,37 +30,74 @@ export async function waitOrRollBack(objects: readonly KubeObject[], settings: R
         `${error.message}\nthe rollout continues, and nothing was rolled back; the next up waits for it, and rolls back what has failed`,
       );
     if (!(error instanceof NotReadyError)) throw error;
-    const lines = await rollBack(error.objects.filter(rollsBack), settings);
+    const lines = await rollBack(error.objects.filter(rollsBack), { ...settings, answers: undefined });
     throw lines.length === 0 ? error : new NotReadyError([error.message, ...lines].join("\n"), error.objects);
   }
 }
 
-/** Returns one line per workload. */
+/** Restores all workloads before it waits for any, as visitors may be waiting too. Returns one line per workload. */
 async function rollBack(failed: readonly KubeObject[], settings: RollbackSettings): Promise<string[]> {
   const { kubectl, log, restore } = settings;
   const lines: string[] = [];
-  for (const workload of failed) {
+  const restored: { workload: KubeObject; revision: string }[] = [];
+  const noteFailure = (workload: KubeObject, error: unknown) => {
+    if (!(error instanceof Error) || error.name === "Interrupted") throw error;
+    lines.push(`${nameOf(workload)} could not be rolled back to its last working revision: ${error.message}`);
+  };
+  for (const workload of [...failed, ...(await othersOfRelease(failed, settings))]) {
     settings.assertLease?.();
-    const name = describe(identityOf(workload));
-    const goodStates = await lastGood(workload, settings);
-    if (typeof goodStates === "string") {
-      lines.push(`${name} is not rolled back: ${goodStates}`);
+    const goodState = await lastGood(workload, settings);
+    const refusal = typeof goodState === "string" ? goodState : downgradeOf(workload, goodState);
+    if (refusal !== undefined || typeof goodState === "string") {
+      if (failed.includes(workload)) lines.push(`${nameOf(workload)} is not rolled back: ${refusal}`);
       continue;
     }
-    log(`rolling ${name} back to its last working revision (image ${imagesOf(goodStates.template)})`);
+    const revision = `its last working revision (image ${imagesOf(goodState.template)})`;
+    log(`rolling ${nameOf(workload)} back to ${revision}`);
     try {
-      await restore(workload, goodStates);
+      await restore(workload, goodState);
       await removeBadPods(kubectl, workload);
-      await waitUntilReady([workload], settings);
-      lines.push(
-        `${name} was rolled back to its last working revision (image ${imagesOf(goodStates.template)}) and is ready; the change is not deployed, so fix it and run up again`,
-      );
+      restored.push({ workload, revision });
     } catch (error) {
-      if (!(error instanceof Error) || error.name === "Interrupted") throw error;
-      lines.push(`${name} could not be rolled back to its last working revision: ${error.message}`);
+      noteFailure(workload, error);
     }
   }
+  for (const { workload, revision } of restored)
+    await waitUntilReady([workload], settings).then(
+      () =>
+        lines.push(
+          `${nameOf(workload)} was rolled back to ${revision} and is ready; the change is not deployed, so fix it and run up again`,
+        ),
+      (error: unknown) => noteFailure(workload, error),
+    );
   return lines;
+}
+
+const nameOf = (workload: KubeObject): string => describe(identityOf(workload));
+
+/** The workloads that have not failed themselves, but return with the release. A database that works is not restarted for that. */
+async function othersOfRelease(
+  failed: readonly KubeObject[],
+  { kubectl, before, others = [] }: RollbackSettings,
+): Promise<KubeObject[]> {
+  const keys = new Set(failed.map((workload) => keyOf(identityOf(workload))));
+  const identities = others.filter((identity) => before.has(keyOf(identity)) && !keys.has(keyOf(identity)));
+  const live = identities.length === 0 ? [] : await kubectl.get(identities);
+  return live.filter((workload) => followsRelease(workload) && !hasData(workload));
+}
+
+/** Whether a workload is a known database. Nobody has asked to roll back a StatefulSet with claims, which is probably one too. */
+function hasData(workload: KubeObject): boolean {
+  const isUnknownServer = workload.kind === "StatefulSet" && followsRelease(workload);
+  return claimUsers([workload], knownImages()).some(
+    ({ database, data, mounts }) => mounts.length > 0 && (isUnknownServer || (database ?? data) !== undefined),
+  );
+}
+
+/** @returns why a template must not be restored, if it has another image for a workload with data */
+function downgradeOf(workload: KubeObject, { template }: GoodState): string | undefined {
+  if (imagesOf(template) === imagesOf(templateOf(workload)) || !hasData(workload)) return undefined;
+  return `its new image may have changed the data, which ${imagesOf(template)} could damage; fix the cause, or restore a backup`;
 }
 
 /** A workload's rollback target, or why it has none. */

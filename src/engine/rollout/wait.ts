@@ -21,6 +21,7 @@ import { getItems, getPermitted } from "../kubernetes/read-objects.ts";
 import { podsOf, recentExit } from "../kubernetes/workload-pods.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
 import { isTaskRunning, isTerminal, verboseOnly } from "../../system/progress.ts";
+import type { AnswerWatch } from "./answers.ts";
 import { reportReady, reportUnready } from "./workload-tasks.ts";
 
 export interface WaitSettings extends WatchSettings {
@@ -34,6 +35,8 @@ export interface WaitSettings extends WatchSettings {
   readonly jobs?: OneOffJobs;
   /** Objects that are not waited for, but whose progress is shown if they have started. @default none */
   readonly others?: readonly ObjectIdentity[];
+  /** @default a ready pod need not answer */
+  readonly answers?: AnswerWatch | undefined;
 }
 
 /** Objects that do not become ready; `message` has the reason for each. */
@@ -82,7 +85,21 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
     settings.assertLease?.();
     const live = await pollObjects(identities, settings);
     if (live.some(({ kind }) => kind === "PersistentVolumeClaim")) context ??= await readContext(kubectl);
-    const unready = pendingOf(live, context);
+    const erring = (await settings.answers?.observe(live)) ?? [];
+    const failures = erring.filter(({ failure }) => failure !== undefined);
+    for (const { object, reason } of failures) reportUnready(object, "failed", reason);
+    if (failures.length > 0)
+      throw new NotReadyError(
+        failures.map(({ failure }) => failure).join("\n"),
+        failures.map(({ object }) => object),
+      );
+    const unready = [
+      ...erring,
+      ...pendingOf(
+        live.filter((object) => !erring.some((each) => each.object === object)),
+        context,
+      ),
+    ];
     const isUnready = new Set(unready.map(({ object }) => object));
     const ready = live.filter((object) => servingKinds.has(object.kind) && !isUnready.has(object));
     const pending = [...unready, ...(await restartedAmong(ready, readyAt, kubectl))];

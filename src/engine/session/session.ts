@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import type { VisitorRequest } from "../rollout/answers.ts";
 import { offline } from "../../config/offline.ts";
 import type { Workspace } from "../../system/files.ts";
 import { rememberSecrets } from "../../system/secret-values.ts";
@@ -43,6 +44,8 @@ export interface Session {
   readonly timeoutSeconds: number;
   /** For the keys in a diagnosis. @default none */
   readonly services?: ServiceNamespaces;
+  /** The requests that new pods must answer if the old ones did. @default none */
+  readonly visitors?: readonly VisitorRequest[];
   /** Who owns existing objects that have the stack's name but no owner. @default the user is prompted */
   readonly existing?: ExistingChoice | undefined;
   /** Cluster that loads the stack's images from the local Docker. @default they are pushed to their registry */

@@ -2,7 +2,10 @@ import { parseImage, postgresData, postgresHome, postgresRequirements } from "..
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 
 /** Settings of a service that determine which hints there are. */
-interface HintedService extends Slice<ServiceKeys, "image" | "role?" | "volumes?.*.mountPath"> {
+interface HintedService extends Slice<
+  ServiceKeys,
+  "image" | "role?" | "volumes?.*.mountPath" | "strategy?" | "expose?.{}" | "ingress?.{}"
+> {
   readonly user?: string | undefined;
   readonly config?: Readonly<Record<string, unknown>> | undefined;
   readonly env?: Readonly<Record<string, unknown>> | undefined;
@@ -13,7 +16,7 @@ export function serviceHints(services: Readonly<Record<string, HintedService>>, 
   return Object.entries(services).flatMap(([name, service]) => {
     const key = `quorum:services.${name}`;
     const foreign = builds.includes(service.image) ? [] : foreignHints(key, name, service);
-    return [...foreign, ...dollarHints(key, service)];
+    return [...foreign, ...dollarHints(key, service), ...outageHints(key, name, service)];
   });
 }
 
@@ -44,6 +47,13 @@ function foreignHints(key: string, name: string, service: HintedService): string
       `${key}.volumes: PostgreSQL 18 and later does not start with a volume at ${postgresData}; set its mountPath to ${postgresHome}`,
     );
   return hints;
+}
+
+function outageHints(key: string, name: string, { strategy, expose, ingress }: HintedService): string[] {
+  if (strategy !== "Recreate" || (expose ?? ingress) === undefined) return [];
+  return [
+    `${name} is down whenever a deployment replaces its pods, as ${key}.strategy is Recreate instead of RollingUpdate`,
+  ];
 }
 
 function dollarHints(key: string, { env = {} }: HintedService): string[] {

@@ -31,7 +31,7 @@ export {
   type WorkloadKind,
 } from "./scaling.ts";
 export { serviceDefaults } from "./service-defaults.ts";
-export { planSpread, type PodHost, podHosts, type Spreading } from "./spread.ts";
+export { planSpread, sameNodeRule, type PodHost, podHosts, type Spreading } from "./spread.ts";
 export { planTermination } from "./termination.ts";
 export { podTolerations, type TolerationSettings } from "./tolerations.ts";
 export { userOf } from "./user.ts";
@@ -45,6 +45,7 @@ export {
 } from "./versions.ts";
 export { workloadProblems } from "./workload-checks.ts";
 export {
+  hasOneUser,
   type OtherAutoscaler,
   planWorkload,
   sharedClaimOf,

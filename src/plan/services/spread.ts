@@ -78,3 +78,11 @@ export function zonesHold(pods: number, hosts: readonly PodHost[], hostsApart: b
   const roomier = [...sizes.values()].filter((size) => size > share).length;
   return pods <= hosts.length && Math.min(...sizes.values()) >= share && roomier >= pods % sizes.size;
 }
+
+/** The fields of a pod that must run on the node of the pods with these labels `app`; none without any. */
+export function sameNodeRule(apps: readonly string[] | undefined): { affinity?: { podAffinity: object } } {
+  if (apps === undefined) return {};
+  const labelSelector = { matchExpressions: [{ key: "app", operator: "In", values: [...apps] }] };
+  const term = { topologyKey: "kubernetes.io/hostname", labelSelector };
+  return { affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } };
+}

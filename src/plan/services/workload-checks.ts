@@ -9,7 +9,7 @@ import { callsWithoutPort, type ListeningService, portProblems } from "./port-ch
 import { hasOutsideService } from "./ports.ts";
 import { protocolProblems, type ProtocolSettings } from "./protocol-checks.ts";
 import { volumeProblems } from "./volume-checks.ts";
-import { hasOneUser, sharedClaimOf, workloadNames, type WorkloadSettings } from "./workload.ts";
+import { sharedClaimOf, workloadNames, type WorkloadSettings } from "./workload.ts";
 
 /** Settings of a service that its own checks need. */
 export interface CheckedWorkload extends WorkloadSettings, EnvironmentSettings, ProtocolSettings, ListeningService {
@@ -64,10 +64,7 @@ function scaleProblems(key: string, service: CheckedWorkload, { metrics }: Workl
   const { minReplicas = 2, maxReplicas = Infinity } = autoscale ?? {};
   const everywhere = "a DaemonSet has one pod on each node; remove it";
   const isDeployment = kind === "Deployment";
-  const reason = isDeployment
-    ? "a volume can only be used by one pod, so the old pod must stop first"
-    : `the pods of a ${kind} are replaced one at a time`;
-  const isFree = isDeployment && (strategy === "Recreate" || !hasOneUser(service.volumes));
+  const reason = `the pods of a ${kind} are replaced one at a time`;
   return problemsBelow(key, [
     kind === "DaemonSet" && replicas !== undefined && ["replicas", { value: replicas, rule: everywhere }],
     kind === "DaemonSet" && autoscale !== undefined && ["autoscale", { value: "set", rule: everywhere }],
@@ -89,7 +86,7 @@ function scaleProblems(key: string, service: CheckedWorkload, { metrics }: Workl
           fix: "remove it, and use --timeout",
         },
       ],
-    strategy !== undefined && !isFree && ["strategy", { value: `"${strategy}"`, rule: reason, fix: "remove it" }],
+    strategy !== undefined && !isDeployment && ["strategy", { value: `"${strategy}"`, rule: reason, fix: "remove it" }],
     kind !== "DaemonSet" &&
       replicas !== undefined &&
       autoscale !== undefined && [

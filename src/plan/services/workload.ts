@@ -36,6 +36,8 @@ export interface WorkloadSettings extends ScaleSettings, Slice<ServiceKeys, "str
   readonly placement?: PlacementSettings | undefined;
   readonly volumes?: Readonly<Record<string, PlannedVolume>> | undefined;
   readonly priority?: Priority | undefined;
+  /** The workloads on whose node its pods run, as they share a claim. */
+  readonly sameNodeAs?: readonly string[] | undefined;
   readonly versions?: Readonly<Record<string, VersionSettings>> | undefined;
 }
 
@@ -47,11 +49,11 @@ export interface WorkloadPlan {
   readonly replicas: number | undefined;
   /** Number of pods that a drain can evict at the same time; undefined without a PodDisruptionBudget. */
   readonly budget: number | "25%" | undefined;
-  /** Undefined for a DaemonSet, which has one pod on each host anyway. */
+  /** Undefined for a DaemonSet, which has one pod on each host anyway, and for pods that must share a node. */
   readonly spread: Spread | undefined;
   /**
    * `replace`: the old pod stops before the new one starts, because they share a volume. ReadWriteOnce excludes other
-   * hosts, but not another pod on the same host, and an application with a volume expects no second writer.
+   * hosts, but not another pod on the same host, and an application with a volume expects no second writer unless it says so.
    */
   readonly rollOut: "one-by-one" | "replace";
 }
@@ -70,13 +72,16 @@ export function planWorkload(
 ): WorkloadPlan {
   const kind = settings.kind ?? "Deployment";
   const scale = scaleOf(settings);
-  const shared = kind === "Deployment" && hasOneUser(settings.volumes);
+  const shared = kind === "Deployment" && hasOneUser(settings.volumes) && settings.strategy !== "RollingUpdate";
   return {
     kind,
     scale,
     replicas: settings.autoscale === undefined && other === undefined ? scale?.minReplicas : undefined,
     budget: other?.hasBudget === true ? undefined : (budgetOf(kind, scale) ?? budgetOf(kind, other)),
-    spread: scale && planSpread(scale.maxReplicas, settings.placement ?? {}, hosts),
+    spread:
+      settings.sameNodeAs === undefined
+        ? scale && planSpread(scale.maxReplicas, settings.placement ?? {}, hosts)
+        : undefined,
     rollOut: shared || settings.strategy === "Recreate" ? "replace" : "one-by-one",
   };
 }

@@ -1,0 +1,55 @@
+import type { Config } from "../../config/parse.ts";
+import { serviceNamespaces } from "../../engine/diagnosis/cause.ts";
+import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
+import { getPermitted } from "../../engine/kubernetes/read-objects.ts";
+import { readyContainers, revisionOf, runLabel } from "../../engine/kubernetes/workload-pods.ts";
+import { list } from "../../plan/util/index.ts";
+
+/** The revisions of each service's ready pods. */
+export type Serving = ReadonlyMap<string, readonly string[]>;
+
+/** @returns undefined if the account cannot list pods */
+export async function readServing(kubectl: Kubectl, config: Config): Promise<Serving | undefined> {
+  const services = serviceNamespaces(config);
+  const lists = await Promise.all(
+    [...new Set(services.values())].map((name) => getPermitted(kubectl, ["pods", "-n", name])),
+  );
+  if (lists.includes(undefined)) return undefined;
+  const pods = lists
+    .flatMap((items) => items ?? [])
+    .filter(({ metadata }) => metadata.deletionTimestamp === undefined && metadata.labels?.[runLabel] === undefined);
+  return new Map(
+    [...services.keys()].map((name) => [
+      name,
+      pods
+        .filter((pod) => pod.metadata.labels?.["app"] === name && readyContainers(pod).includes(name))
+        .map(revisionOf),
+    ]),
+  );
+}
+
+/** What serves after a failed release: `release 5 serves web and worker; db has no ready pod`. */
+export function servingLine(
+  before: Serving,
+  now: Serving,
+  numbers: { readonly old: number; readonly failed: number },
+): string {
+  const those = (is: (revision: string, earlier: readonly string[]) => boolean) =>
+    [...now].flatMap(([name, revisions]) =>
+      revisions.some((revision) => is(revision, before.get(name) ?? [])) ? name : [],
+    );
+  const [old, replaced] = [
+    those((revision, earlier) => earlier.includes(revision)),
+    those((revision, earlier) => !earlier.includes(revision)),
+  ];
+  const down = [...now].flatMap(([name, revisions]) =>
+    revisions.length === 0 && (before.get(name) ?? []).length > 0 ? name : [],
+  );
+  if (replaced.length + down.length === 0)
+    return old.length === 0 ? "no service has a ready pod" : `release ${numbers.old} serves`;
+  return [
+    ...(down.length === 0 ? [] : [`nothing serves ${list(down)}`]),
+    ...(replaced.length === 0 ? [] : [`release ${numbers.failed} serves ${list(replaced)}`]),
+    ...(old.length === 0 ? [] : [`release ${numbers.old} serves ${list(old)}`]),
+  ].join(", ");
+}

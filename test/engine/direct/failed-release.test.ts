@@ -1,0 +1,127 @@
+import { EventEmitter, once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { PassThrough } from "node:stream";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { servingLine } from "../../../src/cli/releases/serving.ts";
+import { applyPlan } from "../../../src/engine/direct/apply.ts";
+import type { Lease } from "../../../src/engine/inventory/lease.ts";
+import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
+import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
+import { templateOf } from "../../../src/engine/kubernetes/live-fields.ts";
+import { planChanges } from "../../../src/engine/planner/changes.ts";
+import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
+import { planWaves } from "../../../src/engine/runtime/waves.ts";
+import { desired, object } from "../../support/engine-objects.ts";
+import { FakeCluster } from "../../support/fake-kubectl.ts";
+
+/** A Deployment whose pods answer with the status in their image's tag. */
+function deployment(app: string, image: string, rollback = "release"): KubeObject {
+  const volumes = [{ name: "data", persistentVolumeClaim: { claimName: `${app}-data` } }];
+  const containers = [{ name: app, image, volumeMounts: [{ name: "data", mountPath: "/var/lib/postgresql" }] }];
+  return object("Deployment", app, {
+    apiVersion: "apps/v1",
+    namespace: "apps",
+    metadata: { labels: { app, "quorum.dev/stack": "dev" }, annotations: { "quorum.dev/rollback": rollback } },
+    spec: { replicas: 1, selector: { matchLabels: { app } }, template: { spec: { containers, volumes } } },
+  });
+}
+
+const imageOf = (workload: KubeObject) => templateOf(workload).spec?.containers?.[0]?.image ?? "";
+
+/** Deploys new images over old ones. Each pod is ready at once. @returns the end of the run, and the images that then run */
+async function release(before: readonly KubeObject[], after: readonly KubeObject[], isRequired = true) {
+  const cluster = new FakeCluster([]);
+  const roll = (workload: KubeObject) => {
+    const { name: app, namespace } = workload.metadata;
+    const labels = { app, "pod-template-hash": imageOf(workload) };
+    const pod = object("Pod", app, {
+      namespace,
+      metadata: { labels },
+      status: { containerStatuses: [{ name: app, ready: true }] },
+    });
+    const status = { observedGeneration: 1, replicas: 1, updatedReplicas: 1, availableReplicas: 1 };
+    cluster.put({ ...workload, status }, pod);
+  };
+  before.forEach(roll);
+  cluster.onWrite = ({ objects }) => objects.filter(({ kind }) => kind === "Deployment").forEach(roll);
+  const running = () => [...cluster.objects.values()].filter(({ kind }) => kind === "Deployment").map(imageOf);
+
+  // Each request takes five seconds of the engine's clock.
+  const now = performance.now.bind(performance);
+  let skipped = 0;
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + skipped);
+  const server = createServer((_, response) => {
+    skipped += 5000;
+    response.writeHead(Number(running()[0]?.split(":")[1])).end();
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void (server.close(), clock.mockRestore()));
+  const start = () => {
+    const stdout = new PassThrough().end(`Forwarding from 127.0.0.1:${(server.address() as AddressInfo).port}\n`);
+    return Object.assign(new EventEmitter(), { stdout, stderr: new PassThrough(), kill: () => true });
+  };
+  const fake = cluster.kubectl;
+  const call = (args: string[]) => (args[0] === "logs" ? Promise.resolve("KeyError: 'price'\n") : fake.call(args));
+  const kubectl = Object.assign(cluster.kubectl, { start, call }) as unknown as Kubectl;
+
+  const waves = planWaves(after.map((workload) => desired(workload)));
+  const said: string[] = [];
+  const settings = {
+    kubectl,
+    lease: { assertHeld: () => undefined } as unknown as Lease,
+    home: plainHome("dev"),
+    timeoutSeconds: 300,
+    log: (line: string) => said.push(line),
+    visitors: [{ service: "web", namespace: "apps", request: { port: 8000, path: "/" }, isRequired }],
+  };
+  const end = await applyPlan(await planChanges(kubectl, settings.home, waves), waves, {}, settings).then(
+    () => "deployed",
+    (error: Error) => error.message,
+  );
+  return { end, said, running: running() };
+}
+
+test("a release that only answers 500 fails with the app's log, and all of it but the database is rolled back", async () => {
+  const { end, running } = await release(
+    [deployment("web", "shop:200"), deployment("worker", "shop:200"), deployment("db", "postgres:18.1")],
+    [deployment("web", "shop:500"), deployment("worker", "shop:500"), deployment("db", "postgres:18.2")],
+  );
+  expect(end).toMatch(
+    /^the new pods of web answer GET \/ only with 500, where the old ones answered 200;.*\n {4}KeyError: 'price'\n/,
+  );
+  expect(running).toEqual(["shop:200", "shop:200", "postgres:18.2"]);
+});
+
+test.each([
+  ["shop:200", "shop:404"],
+  ["shop:503", "shop:500"],
+])("%s can be replaced by %s", async (from, to) => {
+  expect(await release([deployment("web", from)], [deployment("web", to)])).toMatchObject({
+    end: "deployed",
+    running: [to],
+  });
+});
+
+test("earlier editions get a warning", async () => {
+  const { end, said } = await release([deployment("web", "shop:200")], [deployment("web", "shop:500")], false);
+  expect([end, said.at(-1)]).toEqual(["deployed", expect.stringMatching(/^warning: the new pods of web answer/)]);
+});
+
+test("a database that fails keeps its new version, even with rollback: true", async () => {
+  const { end, running } = await release(
+    [deployment("web", "postgres:200", "true")],
+    [deployment("web", "postgres:500", "true")],
+  );
+  expect(end).toContain("apps/web is not rolled back: its new image may have changed the data");
+  expect(running).toEqual(["postgres:500"]);
+});
+
+test.each([
+  [{ web: ["a"], worker: ["a"] }, "release 5 serves"],
+  [{ web: ["a"], worker: ["b"] }, "release 6 serves worker, release 5 serves web"],
+  [{ web: [], worker: ["a"] }, "nothing serves web, release 5 serves worker"],
+])("after a failure, the ready pods %j mean: %s", (now, line) => {
+  const before = new Map(Object.entries({ web: ["a"], worker: ["a"] }));
+  expect(servingLine(before, new Map(Object.entries<string[]>(now)), { old: 5, failed: 6 })).toBe(line);
+});
