@@ -1,6 +1,11 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { backupMountPath, type ClaimBackup } from "../../src/plan/platform/index.ts";
+import {
+  secretStoreEntry,
+  secretStoreInBackup,
+  backupMountPath,
+  type ClaimBackup,
+} from "../../src/plan/platform/index.ts";
 import { podTolerations } from "../../src/plan/services/index.ts";
 import { claimSpec } from "./data-volume.ts";
 import { configMapVolume, secretVolume } from "./part-files.ts";
@@ -66,7 +71,7 @@ function scriptPod(given: BackupPodArgs, data: Mounted, variables: Readonly<Reco
   const settings = ["password", ...(args.caCertificate === undefined ? [] : ["ca.crt"])];
   const items = settings.map((key) => ({ key, path: key }));
   const { pod: user, container: privileges } = asOwnerOfFiles(backup);
-  const secrets = generatedSecrets(args);
+  const secrets = savedSecrets(args);
   return {
     pod: { restartPolicy: "Never", ...user, ...podTolerations(backup.tolerations) },
     volumes: [
@@ -97,11 +102,13 @@ function scriptPod(given: BackupPodArgs, data: Mounted, variables: Readonly<Reco
 }
 
 /** Each key as the file `<secret>/<key>`. */
-function generatedSecrets({ generatedSecrets: secrets = [] }: VolumeBackupArgs): Mounted[] {
-  if (secrets.length === 0) return [];
-  const sources = secrets.map(({ name, keys }) => ({
+function savedSecrets({ generatedSecrets: secrets = [], secretStore }: VolumeBackupArgs): Mounted[] {
+  const generated = secrets.map(({ name, keys }) => ({
     secret: { name, items: keys.map((key) => ({ key, path: `${name}/${key}` })) },
   }));
+  const stored = { optional: true, items: [{ key: secretStoreEntry, path: secretStoreInBackup }] };
+  const sources = [...generated, ...(secretStore === undefined ? [] : [{ secret: { name: secretStore, ...stored } }])];
+  if (sources.length === 0) return [];
   const source = { projected: { defaultMode: 0o440, sources } };
   return [{ name: "generated-secrets", mountPath: secretsPath, readOnly: true, source }];
 }

@@ -52,6 +52,8 @@ export interface VolumeBackupArgs {
   readonly servers?: Readonly<Record<string, k8s.types.input.core.v1.PodSpec>> | undefined;
   /** Secrets of the namespace that are saved with each backup, with their keys. @default none */
   readonly generatedSecrets?: readonly { readonly name: string; readonly keys: readonly string[] }[] | undefined;
+  /** Name of the Secret with the values that users have set, which is saved too if it exists. @default none */
+  readonly secretStore?: string | undefined;
   /** Restores into a scratch volume. @default weekly, for dumps */
   readonly drill?: DrillSettings | undefined;
 }

@@ -148,8 +148,9 @@ save_secrets() {
   secrets=
   [ -n "${SECRETS_PATH:-}" ] || return 0
   for file in "$SECRETS_PATH"/*/*; do
-    echo "${file#"$SECRETS_PATH"/} $(base64 <"$file" | tr -d '\n')"
+    [ ! -e "$file" ] || echo "${file#"$SECRETS_PATH"/} $(base64 <"$file" | tr -d '\n')"
   done >"$work/secrets"
+  [ -s "$work/secrets" ] || return 0
   secrets=$(cat "$RESTIC_PASSWORD_FILE" "$work/secrets" | sha256sum | cut -c 1-16)
   [ -n "$(tagged "\"secrets\",\"secrets=$secrets\"")" ] ||
     locking backup --quiet --host "$HOST_TAG" --tag "secrets,secrets=$secrets,format=@format@" --stdin-filename secrets --stdin-from-command -- cat "$work/secrets"

@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { chmodSync, cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll } from "vitest";
@@ -43,6 +43,7 @@ export function installedCopy(): RunInClone {
   return async (line, files, env = {}, script = join(installed, "src/cli/launch.js")) => {
     const texts = Object.entries(files).map(([name, file]) => [name, typeof file === "string" ? file : textOf(file)]);
     const { root } = temporaryWorkspace({ "Pulumi.yaml": project, ...(Object.fromEntries(texts) as object) });
+    for (const name of Object.keys(files)) if (name.startsWith(".quorum/")) chmodSync(join(root, name), 0o600);
     const noLogin = { PULUMI_HOME: join(root, ".pulumi"), PULUMI_BACKEND_URL: "", PULUMI_ACCESS_TOKEN: "" };
     const args = [script, ...line.split(" ")];
     const { code, stdout, stderr } = await runProcess(process.execPath, args, {

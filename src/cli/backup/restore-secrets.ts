@@ -1,9 +1,15 @@
-import { backedUpSecrets, isInitialPassword, type VolumeBackupPlan } from "../../plan/platform/index.ts";
+import {
+  backedUpSecrets,
+  isInitialPassword,
+  secretStoreInBackup,
+  type VolumeBackupPlan,
+} from "../../plan/platform/index.ts";
 import { list } from "../../plan/util/index.ts";
 import { scriptCommand } from "../../../components/platform/backup-pods.ts";
 import { templateOf } from "../../engine/kubernetes/live-fields.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
 import { printLine } from "../output.ts";
+import { restoreStore } from "../secrets/restore-store.ts";
 import { namespacesOfSecret, type Restarted, restartUsers, secretRunOf, writeSecret } from "./generated-secrets.ts";
 import { runningPod } from "../jobs/job-end.ts";
 import { type SecretInNamespace, type StoredPassword, storedPasswords } from "./stored-passwords.ts";
@@ -20,7 +26,7 @@ export interface RestoredSecrets {
 
 /**
  * Gives generated Secrets the values that they had at a backup, as the restored data can depend on them. A Secret that is older than the
- * backup was not lost but rotated, and stays; so does a password that a database of this cluster has.
+ * backup was not lost but rotated, and stays; so does a password that a database of this cluster has. The values that users set are restored too.
  *
  * @param policy `lost`: only Secrets that were generated after the backup
  */
@@ -32,18 +38,20 @@ export async function restoreSecrets(
 ): Promise<RestoredSecrets> {
   const secretRun = secretRunOf(run.config, run.kubectl, run.options);
   const secrets = backup.namespace === undefined ? backedUpSecrets(run.config.security.generatedSecrets) : [];
-  if (secrets.length === 0) return { restarted: [], hasPassword: false };
   if (report.secrets === "" || policy === "none") {
-    printLine(
-      report.secrets === ""
-        ? "the snapshot has no generated Secrets, so those of this cluster stay"
-        : "the generated Secrets of this stack stay; if the data depend on those of the source, add --with-secrets",
-    );
+    if (report.secrets !== "")
+      printLine(
+        `the ${secrets.length > 0 ? "generated Secrets" : "secrets"} of this stack stay; if the data depend on those of the source, add --with-secrets`,
+      );
+    else if (secrets.length > 0) printLine("the snapshot has no generated Secrets, so those of this cluster stay");
     return { restarted: [], hasPassword: false };
   }
   const written: SecretInNamespace[] = [];
   let hasPassword = false;
   const saved = await savedSecrets(run, backup, report);
+  const store = saved.get(secretStoreInBackup);
+  if (store !== undefined && backup.namespace === undefined)
+    await restoreStore({ ...run, stack: run.options.stack, log: printLine }, store, policy === "all");
   for (const { name, keys } of secrets) {
     const live = await getOne(run.kubectl, "secret", run.config.namespaces.apps, name);
     const data = (live?.["data"] ?? {}) as Readonly<Record<string, string>>;

@@ -11,12 +11,15 @@ import {
   writeDigests,
 } from "./stack-digests.ts";
 import { createRun } from "../run.ts";
+import { withPullPasswords } from "../secrets/kept-secrets.ts";
 
 /** `npx quorum pull`: pins the third-party images of a stack to the digests that their tags have now. */
 export async function pull(argv: string[]): Promise<number> {
   const options = readOptions("pull", argv);
-  const { stack } = createRun(options);
-  const config = stack.config({ secrets: "available", allowsTags: true });
+  const run = createRun(options);
+  const { stack } = run;
+  const signedIn = await withPullPasswords({ ...run, stack: stack.with({ allowsTags: true }) });
+  const config = signedIn.config({ secrets: "available" });
   const { file } = stack.options.source;
   const images = imagesOfStack(stack.options.source);
   const tags = [...new Set(images.map(({ tagged }) => tagged))];

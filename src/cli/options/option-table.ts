@@ -187,7 +187,7 @@ export const optionTable = {
   into: { type: "string", value: "CLAIM", help: "with restore: a different PersistentVolumeClaim as the target" },
   "with-secrets": {
     type: "boolean",
-    help: "with restore: also restore generated Secrets that were rotated since, or that are another stack's",
+    help: "with restore: also restore secrets that were changed or rotated since, or that are another stack's",
   },
   replace: {
     type: "boolean",

@@ -1,6 +1,5 @@
 import { isEphemeral } from "../../config/ephemeral.ts";
 import { defaultsOf } from "../../config/schema/editions.ts";
-import { KubectlError, NoResponseError } from "../../engine/kubernetes/kubectl.ts";
 import { list } from "../../plan/util/index.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { engineOf } from "../open-engine.ts";
@@ -18,7 +17,7 @@ import {
   storeNamespaceOf,
   withValues,
 } from "./secret-keys.ts";
-import { openStore, reachCluster, releasedSecrets, type StackStore } from "./stack-store.ts";
+import { openIfReachable, releasedSecrets, type StackStore } from "./stack-store.ts";
 import { nextValue, storedBy, type StoredValue, versionOf } from "./store.ts";
 
 /** The values that a secret has in the store, in a Secret of the stack if the store lacks it, and on this machine. */
@@ -83,22 +82,6 @@ export async function chooseSecrets(run: Run, { mayHide = false } = {}): Promise
     secretVersions: Object.fromEntries(entries.map(({ key, stored }) => [key, stored.time])),
     storeChanges: { seen, additions: [...entries.filter(isNew), ...leaving] },
   };
-}
-
-/** The deployment may create or repair the cluster, or else reports why it cannot be read. */
-async function openIfReachable(run: Run): Promise<StackStore | undefined> {
-  try {
-    return (await reachCluster(run)) ? await openStore(run.stack) : undefined;
-  } catch (error) {
-    if (
-      ![error, (error as Error).cause].some(
-        (reason) => reason instanceof KubectlError || reason instanceof NoResponseError,
-      )
-    )
-      throw error;
-    run.log(`warning: the stored secrets cannot be read: ${(error as Error).message.split("\n")[0] ?? ""}`);
-    return undefined;
-  }
 }
 
 /** The deployment itself reports the problems of its program. */

@@ -3,7 +3,7 @@ import { list } from "../../plan/util/index.ts";
 import type { Run } from "../run.ts";
 import { leavingSecrets } from "./leaving-secrets.ts";
 import { LocalSecrets } from "./local-secrets.ts";
-import { readRunningValues } from "./running-values.ts";
+import { readRunningValues, secretsChangedBy } from "./running-values.ts";
 import type { Addition } from "./save-secrets.ts";
 import {
   clusterForm,
@@ -13,7 +13,7 @@ import {
   storeNamespaceOf,
   withValues,
 } from "./secret-keys.ts";
-import { openStore, reachCluster } from "./stack-store.ts";
+import { openIfReachable, openStore } from "./stack-store.ts";
 import { nextValue, storedBy, versionOf } from "./store.ts";
 
 /**
@@ -21,7 +21,7 @@ import { nextValue, storedBy, versionOf } from "./store.ts";
  * the checkout has. One that does not run now has its stored value; only if there is none, it has the checkout's. Changes nothing.
  *
  * @param run with the app that is to be deployed
- * @throws if this account may not read the values
+ * @throws if this account may not read the values, or if one would change nevertheless
  */
 export async function keepRunningSecrets(run: Run, { isRollback = false } = {}): Promise<Run> {
   const all = secretsOf(run.stack);
@@ -53,12 +53,22 @@ export async function keepRunningSecrets(run: Run, { isRollback = false } = {}):
     const version = namespace && versionOf(key, value, entry);
     if (version !== undefined) secretVersions[key] = version;
   }
+  const kept = { ...run, stack: withValues(stack, values), secretVersions };
+  const unverified = secrets.filter(({ key }) => !running.has(key));
+  const changed = await secretsChangedBy(kept, store.kubectl, unverified);
+  if (changed.length > 0)
+    throw new Error(
+      `this would change ${list(changed)}, as the stack runs with another value of ${list(
+        unverified.map(({ key }) => key),
+        "or",
+      )}, which cannot be read from it; set the value that runs with npx quorum secret set --stage, or deploy the new one with npx quorum up`,
+    );
   const leaving = await leavingSecrets(run, store);
   const seen = new Map([...secrets, ...leaving].map(({ key }) => [key, store.values.get(key)?.time]));
   const storeChanges = { seen, additions: [...additions, ...leaving] };
   if (isRollback && waiting.length > 0)
     run.log(`the running value of ${list(waiting)} stays; the next up deploys the stored one`);
-  return { ...run, stack: withValues(stack, values), secretVersions, storeChanges };
+  return { ...kept, storeChanges };
 }
 
 /** The run with the values that `secret set` has just stored. */
@@ -87,9 +97,10 @@ export function withoutClusterSecrets(stack: Stack): Stack {
 /** The stack with the stored passwords of `images.pull` that this machine lacks, for the steps that ask registries before a deployment. */
 export async function withPullPasswords(run: Run): Promise<Stack> {
   const { stack } = run;
-  const wanted = secretsOf(stack).filter(({ key, form }) => key.startsWith("images.pull") && form === "unset");
-  if (wanted.length === 0 || !(await reachCluster(run))) return stack;
-  const [{ values }, local] = [await openStore(stack), new LocalSecrets(stack)];
-  const stored = [...values].filter(([key]) => wanted.some((secret) => secret.key === key) && !local.find(key));
+  const wanted = secretsOf(stack).filter(
+    ({ key, form }) => key.startsWith("images.pull") && form === "unset" && !new LocalSecrets(stack).find(key),
+  );
+  const store = wanted.length === 0 ? undefined : await openIfReachable(run);
+  const stored = [...(store?.values ?? [])].filter(([key]) => wanted.some((secret) => secret.key === key));
   return withValues(stack, new Map(stored.map(([key, { value }]) => [key, value])));
 }

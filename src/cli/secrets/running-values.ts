@@ -4,6 +4,7 @@ import { type Kubectl, LiveObjects } from "../../engine/kubernetes/kubectl.ts";
 import { identityOf, type KubeObject } from "../../engine/runtime/objects.ts";
 import { hasUnknown } from "../../engine/runtime/registration.ts";
 import { renderObjects } from "../../engine/session/render-program.ts";
+import type { Stack } from "../../engine/stack-file/load-stack.ts";
 import { isSecretPart, Placeholders } from "../../plan/delivery/index.ts";
 import { hashedMark } from "../../plan/services/index.ts";
 import { attempt, isMapping, listOf, mapOf, mapValues, parseYaml, valueAt } from "../../plan/util/index.ts";
@@ -33,13 +34,8 @@ export async function readRunningValues(
   const marked = all.filter(({ key, form }) => form !== "plain" || secrets.some((secret) => secret.key === key));
   const stack = withValues(run.stack, placeholdersFor(marked));
   const placeholders = new Placeholders(marked.map(({ key }) => key));
-  const rendered = await renderObjects(await openSession({ ...run, stack, log: () => undefined }, "available"));
-  const users = rendered
-    .map(({ object }) => object)
-    .filter(
-      (object) =>
-        !hasUnknown(identityOf(object)) && (object.kind === "Secret" || JSON.stringify(object).includes("unset:")),
-    )
+  const users = (await render(run, stack))
+    .filter((object) => object.kind === "Secret" || JSON.stringify(object).includes("unset:"))
     // A Secret has a value as it is, and so is preferred.
     .sort((a, b) => Number(a.kind === "Secret") - Number(b.kind === "Secret"));
   const live = new LiveObjects(await kubectl.get(users.map(identityOf)));
@@ -47,8 +43,7 @@ export async function readRunningValues(
   const found = users.flatMap((desired) => {
     const object = live.find(identityOf(desired));
     if (object === undefined || !isOurs(object.metadata.labels, home)) return [];
-    const { kind, metadata } = object;
-    const place = { object: `${kind} ${metadata.namespace ?? ""}/${metadata.name}`, isInSecret: kind === "Secret" };
+    const place = { object: nameOf(object), isInSecret: object.kind === "Secret" };
     const matches = [...match(contentOf(desired), contentOf(object), placeholders), ...hashesIn(object, secrets)];
     return matches.map(([key, value]) => [key, { value, ...place }] as const);
   });
@@ -56,6 +51,8 @@ export async function readRunningValues(
   rememberSecrets([...values.values()].map(({ value }) => value));
   return values;
 }
+
+const nameOf = ({ kind, metadata: { namespace = "", name } }: KubeObject): string => `${kind} ${namespace}/${name}`;
 
 /** The entries of a Secret as text; any other object as it is. */
 function contentOf(object: KubeObject): Readonly<Record<string, unknown>> {
@@ -111,4 +108,28 @@ function hashesIn(object: KubeObject, secrets: readonly SecretKey[]): Match[] {
     const hash = lines.find((line) => line.startsWith(`${login.user}:`))?.slice(login.user.length + 1);
     return hash === undefined ? [] : [[secret.key, hashedMark + hash]];
   });
+}
+
+/**
+ * The running Secrets that a deployment would change by the values of these secrets. This finds values that no object has as they are, such
+ * as one from which others are derived.
+ */
+export async function secretsChangedBy(run: Run, kubectl: Kubectl, secrets: readonly SecretKey[]): Promise<string[]> {
+  if (secrets.length === 0) return [];
+  const desired = (await render(run, run.stack)).filter(({ kind }) => kind === "Secret");
+  const without = new LiveObjects(await render(run, withValues(run.stack, placeholdersFor(secrets))));
+  const live = new LiveObjects(await kubectl.get(desired.map(identityOf)));
+  const changes = (object: KubeObject) =>
+    Object.entries(contentOf(object)).some(([entry, text]) =>
+      [without, live].every((others) => {
+        const other = others.find(identityOf(object));
+        return other !== undefined && (contentOf(other)[entry] ?? text) !== text;
+      }),
+    );
+  return desired.filter(changes).map(nameOf);
+}
+
+async function render(run: Run, stack: Stack): Promise<KubeObject[]> {
+  const rendered = await renderObjects(await openSession({ ...run, stack, log: () => undefined }, "available"));
+  return rendered.map(({ object }) => object).filter((object) => !hasUnknown(identityOf(object)));
 }

@@ -11,6 +11,7 @@ import { Interrupted } from "../../system/errors.ts";
 import { runProcess } from "../../system/process.ts";
 import { rememberSecrets } from "../../system/secret-values.ts";
 import { deployStack } from "../deploy-stack.ts";
+import { isEncrypting } from "../gitops/encrypt.ts";
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
 import { engineOf } from "../open-engine.ts";
 import { otherChanges } from "../releases/release-changes.ts";
@@ -29,10 +30,11 @@ export async function setSecrets(given: Run, name: string): Promise<void> {
   const engine = await engineOf(given);
   const values = await readNewValues(given, name);
   if (engine.engine === "cli" && engine.backend === "user") return encrypt(given, engine, values);
-  if (!hasCluster) {
-    writeLocal(given, values, "as this checkout has no cluster for the stack yet; up takes it from there");
-    return;
-  }
+  if (values.every(staysOnMachine)) return writeLocal(given, values, "as only the machine that deploys uses it");
+  if (isEncrypting(given.stack.config().delivery.secrets))
+    return writeLocal(given, values, "from which npx quorum render --for encrypts it");
+  if (!hasCluster)
+    return writeLocal(given, values, "as this checkout has no cluster for the stack yet; up takes it from there");
   await refuseDelivered(given.stack, () => "it has its own source of secrets; see docs/delivery/gitops.md#secrets");
   const run = ensureOwner({ ...given, engine });
   const store = await openStore(run.stack);

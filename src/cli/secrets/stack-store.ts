@@ -1,5 +1,5 @@
 import type { Config } from "../../config/parse.ts";
-import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
+import { type Kubectl, KubectlError, NoResponseError } from "../../engine/kubernetes/kubectl.ts";
 import type { Stack } from "../../engine/stack-file/load-stack.ts";
 import { attempt } from "../../plan/util/index.ts";
 import { fetchKubeconfig } from "../control-plane/fetch-kubeconfig.ts";
@@ -37,6 +37,22 @@ export async function openStore(stack: Stack): Promise<StackStore> {
   const { config, kubectl } = await openStackCluster(stack);
   const id = { stack: stack.name, owner: config.owner };
   return { ...(await readStore(kubectl, id, storeNamespaces(config))), kubectl, config, id };
+}
+
+/** Undefined without a cluster that responds: a deployment may create or repair it, or else reports the reason. */
+export async function openIfReachable(run: Run): Promise<StackStore | undefined> {
+  try {
+    return (await reachCluster(run)) ? await openStore(run.stack) : undefined;
+  } catch (error) {
+    if (
+      ![error, (error as Error).cause].some(
+        (reason) => reason instanceof KubectlError || reason instanceof NoResponseError,
+      )
+    )
+      throw error;
+    run.log(`warning: the stored secrets cannot be read: ${(error as Error).message.split("\n")[0] ?? ""}`);
+    return undefined;
+  }
 }
 
 /** The stored releases that can be read, the latest first, each with the secrets that it refers to. */

@@ -12,7 +12,7 @@ export const storageGiB = ({ storageGiB: given }: { readonly storageGiB: number 
 export const enabled = flag()
   .optional()
   .describe("Whether the stack has this component. Default: true with platform owned, false with shared.");
-export const secret = text("a secret", "one created by `pulumi config set --secret --path`", /^\S[^\n]*$/, 65_536);
+export const secret = text("a secret", "one set with `npx quorum secret set`", /^\S[^\n]*$/, 65_536);
 export const certificate = text(
   "a certificate in PEM form",
   "-----BEGIN CERTIFICATE-----…",

@@ -1,7 +1,7 @@
 import { text } from "./shapes.ts";
 
 /** Credentials and addresses of registries, and of stores for backups and logs. */
-export const secretText = text("a secret", "one created by `pulumi config set --secret --path`");
+export const secretText = text("a secret", "one set with `npx quorum secret set`");
 export const pemCertificate = text(
   "a certificate in PEM form",
   "-----BEGIN CERTIFICATE-----…",

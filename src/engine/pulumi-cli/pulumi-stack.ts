@@ -55,8 +55,12 @@ export async function openCliStack(settings: PulumiSettings): Promise<CliStack> 
   const backend = backendFor(settings);
   const { project, name, run, onStack } = openProject(settings, backend);
   if (backend !== "user" || settings.readOnly !== true) await createStack(run, name, backend);
+  // The CLI removes one line break from the end of its input.
   for (const { path, value } of project.secrets)
-    expectSuccess(`config set ${path}`, await onStack(["config", "set", "--secret", "--path", path], { input: value }));
+    expectSuccess(
+      `config set ${path}`,
+      await onStack(["config", "set", "--secret", "--path", path], { input: `${value}\n` }),
+    );
   let session: Promise<Session> | undefined;
   return {
     onStack,

@@ -18,8 +18,8 @@ interface Checkout {
   readonly image?: "bad";
   readonly version?: string;
   readonly migration?: string;
-  /** The value of the service's secret; null if the file has none. */
-  readonly secret?: string | null;
+  /** The clone's value of the service's secret; empty for none. */
+  readonly secret?: string;
   /** Whether it has another service, with its own build. */
   readonly addsService?: boolean;
   /** Whether it has a Pulumi backend, which has encrypted the secret. */
@@ -41,10 +41,7 @@ async function liveStack() {
   fakeProgram("docker", `touch ${built}; exit 1`);
   const run = async (line: string, checkout: Checkout) => {
     const { image, version = "good", migration = version, secret = "one", addsService = false } = checkout;
-    const secrets =
-      secret === null
-        ? {}
-        : { secrets: { env: { KEY: { secure: checkout.hasLogin ? "AAABAGNpcGhlcg==" : "unset" } } } };
+    const secrets = { secrets: { env: { KEY: { secure: checkout.hasLogin ? "AAABAGNpcGhlcg==" : "unset" } } } };
     const stack = {
       edition: 3,
       controlPlane: {
@@ -70,12 +67,10 @@ async function liveStack() {
       "cluster.live.yaml": "format: 1\n",
       "app/Dockerfile": "FROM scratch\nUSER 10001\n",
       "images.json": JSON.stringify({ images: { web: `${registry.host}/quorum/web@${digests.good}` } }),
-      // `rollback` does not read it from a host.
-      ...(line.startsWith("rollback") && { ".quorum/live.kubeconfig": "{}" }),
     };
     scripts.length = writes.length = 0;
     const env = {
-      ...(secret !== null && { QUORUM_SECRET_SERVICES_WEB_SECRETS_ENV_KEY: secret }),
+      QUORUM_SECRET_SERVICES_WEB_SECRETS_ENV_KEY: secret,
       ...(checkout.hasLogin && login),
     };
     const result = await runInClone(`${line} --stack live`, files, env);
@@ -105,17 +100,19 @@ const replace = "control-plane replace c";
 test("after a promotion, operations keep the app and its secret, and build nothing", async () => {
   const { run, app, releases, writes, hasChangedHosts } = await liveStack();
   const before = app();
-  expect(before.map(({ kind }) => kind)).toEqual(["Deployment", "Job", "Secret"]);
+  expect(before.map(({ kind }) => kind)).toEqual(["Deployment", "Job", "Secret", "Secret"]);
 
-  // A release has no values of secrets.
   const shown = await run(`${replace} --show`, { ...edited, secret: "two" });
-  expectOutput(shown, "the app stays at release 1\nwarning: this changes the pods of web,");
-  expect([hasChangedHosts(), writes]).toEqual([false, []]);
-  expectOutput(await run(replace, { secret: null }), "QUORUM_SECRET_SERVICES_WEB_SECRETS_ENV_KEY", 1);
+  expectOutput(shown, "the app stays at release 1\n");
+  expect(shown.text).not.toContain("changes the pods");
   expect([hasChangedHosts(), writes]).toEqual([false, []]);
 
-  for (const operation of [replace, "control-plane renew"]) {
-    const result = await run(operation, edited);
+  // One clone has a stale value, and one has none.
+  for (const [operation, secret] of [
+    [replace, "two"],
+    ["control-plane renew", ""],
+  ] as const) {
+    const result = await run(operation, { ...edited, secret });
     expectOutput(result, "the app stays at release 1");
     expect(result.text).not.toMatch(/changes the pods|run up|next up/);
     expect([hasChangedHosts(), app(), releases().length]).toEqual([true, before, 1]);

@@ -82,7 +82,8 @@ test("a value that is set once serves every clone, and a new one reaches the pod
   expect(deployment()).not.toBe(before);
   expect(deployment()).not.toContain("edited");
   expectOutput(await run("history"), /^ *2 .*secret PAY_KEY/m);
-  expectOutput(await run("preview --expect-no-changes"), "unchanged");
+  const files = { ".quorum/secrets.live.yaml": `${key}_2: value-9\n` };
+  expectOutput(await run("preview --expect-no-changes", { files }), `warning: nothing uses ${key}_2 in .quorum/`);
 
   expectOutput(await set("value-3", " --stage"), "no pod has changed");
   expectOutput(await run("rollback 1"), `the running value of ${key} stays`);
@@ -172,7 +173,10 @@ test("the store has no value that the app's namespace lacked, and a new clone de
     QUORUM_SECRET_BACKUP_PASSWORD: "value-backup",
   };
   expectOutput(
-    await run("up --target Deployment/web --target Ingress/web --target Secret/volume-backup", { ...clone, env }),
+    await run("up --target Deployment/web --target Ingress/web --target Secret/quorum-volume-backup", {
+      ...clone,
+      env,
+    }),
     "release 1",
   );
   expect(stores()).toHaveLength(1);
@@ -185,7 +189,7 @@ test("the store has no value that the app's namespace lacked, and a new clone de
   const stale = { ...env, QUORUM_SECRET_BACKUP_PASSWORD: "value-old" };
   expectOutput(
     await run("up", { ...clone, env: stale }),
-    /:\n {2}backup\.password: .* than that of Secret apps\/volume-backup\n/,
+    /:\n {2}backup\.password: .* than that of Secret apps\/quorum-volume-backup\n/,
     1,
   );
 });
@@ -210,6 +214,50 @@ esac`,
   expect(readFileSync(calls, "utf8")).not.toContain("c3RhbGU");
   expectOutput(await set("value-3", " --engine cli", clone), "encrypted into Pulumi.live.yaml");
   expect(readFileSync(calls, "utf8")).toContain(`quorum:${key} value-3\n`);
+});
+
+test("a deployment stops if a colleague has stored a value while it was being prepared", async () => {
+  const { cluster, run, set, running, stores } = await team();
+  await run("up", { env: local("value-1") });
+  const before = stores();
+  await set("value-2");
+  const after = stores();
+  cluster.put(...before);
+  const respond = cluster.kubectl.bind(cluster);
+  cluster.kubectl = (args, input) => {
+    if (input.includes('"Lease"')) cluster.put(...after);
+    return respond(args, input);
+  };
+  expectOutput(await run("up"), "after this run had chosen its value", 1);
+  expect(running()).toEqual({ PAY_KEY: "value-2" });
+});
+
+test("a preview by an account that may not read the store goes on without values, and says so", async () => {
+  const { cluster, run } = await team();
+  const respond = cluster.kubectl.bind(cluster);
+  cluster.kubectl = (args, input) =>
+    input.includes("quorum-secrets-live")
+      ? {
+          code: 1,
+          text: 'Error from server (Forbidden): secrets is forbidden: User "ci" cannot get resource "secrets"\n',
+        }
+      : respond(args, input);
+  expectOutput(await run("preview"), "this account may not read Secrets, so the values of secrets are not compared");
+});
+
+test("a rollback refuses a value that differs from the running one, if that cannot be read", async () => {
+  const { run, running } = await team();
+  const patches = { "Secret apps/web-env": { data: { EXTRA: unset } } };
+  const clone = (value: string): Clone => ({
+    secrets: { PAY_KEY: "plain" },
+    edition: 3,
+    sections: { patches },
+    env: { QUORUM_SECRET_PATCHES_SECRET_APPS_WEB_ENV_DATA_EXTRA: btoa(value) },
+  });
+  expectOutput(await run("up", clone("value-1")), "release 1");
+  await run("up", { ...clone("value-2"), version: "later" });
+  expectOutput(await run("rollback", clone("value-1")), /this would change Secret apps.web-env, as .*EXTRA/, 1);
+  expect(running()).toMatchObject({ EXTRA: "value-2" });
 });
 
 test("a value among the arguments is not repeated, and a $ in an env file is not expanded", async () => {

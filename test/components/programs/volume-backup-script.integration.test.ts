@@ -264,6 +264,14 @@ describe.skipIf(isMissing(join(resticDirectory, "restic")))("the backup script",
     expect(await succeed("hold", {}, "secrets", repository ?? "", secrets ?? "")).toBe("app/key aHVzaA==\n");
   });
 
+  it("saves no secrets while the stack's store does not exist", async () => {
+    const { succeed, write, at, snapshots } = openRepository();
+    write("rows");
+    mkdirSync(at("secrets"));
+    await succeed("backup", { SECRETS_PATH: at("secrets") });
+    expect(snapshots()).toHaveLength(1);
+  });
+
   it("restores from another repository, and continues the volume's own backups", async () => {
     const { run, succeed, write, read, at, replaceVolume } = openRepository();
     write("of production");

@@ -152,7 +152,7 @@ describe("where the Pulumi CLI runs", () => {
 `;
     const workspace = temporaryWorkspace({ ...files, "Pulumi.dev.yaml": stack });
     expect(() => preparePulumiProject(workspace, { stack: "dev" }, "user", {})).toThrow(
-      `secrets of stack dev are { secure: unset } in Pulumi.dev.yaml, but the Pulumi CLI needs each encrypted; run:
+      `secrets of stack dev are { secure: unset } in Pulumi.dev.yaml, but the Pulumi CLI needs each encrypted; run npx quorum secret set KEY for each, or:
   pulumi config set --secret --path 'quorum:token' --stack dev
   pulumi config set --secret --path 'quorum:services.web.secrets.files["a.key"]' --stack dev
   pulumi config set --secret --path 'quorum:controlPlane.ssh.privateKey' --stack dev`,
@@ -523,7 +523,7 @@ kubectl "$@" <<<"$input"`,
       "stack export --show-secrets --stack dev --non-interactive|",
       "stack output --json --stack dev --non-interactive|",
     ]);
-    expect(read("secret")).toBe("hush");
+    expect(read("secret")).toBe("hush\n");
     expect(read("dev.kubeconfig")).toBe("apiVersion: v1\nkind: Config\n");
     expect(statSync(join(workspace.stateDir, "dev.kubeconfig")).mode & 0o777).toBe(0o600);
   });

@@ -1,0 +1,46 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { editSecretsFile, SecretsFile } from "../../../src/engine/stack-file/secrets-file.ts";
+import { installedCopy } from "../../support/installed-copy.ts";
+import { fakeSsh } from "../../support/served-programs.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
+
+const runInClone = installedCopy();
+
+test("any value that is written to the secrets file is read back as it was", () => {
+  const file = join(temporaryDirectory(), "secrets.dev.yaml");
+  const values = new Map(
+    ["0042", "a #b", "&x", "one\ntwo\n", '{"a": 1}', " 'q' \\"].map((value, index) => [`k${index}`, value]),
+  );
+  editSecretsFile(file, new Map([...values, ["gone", "x"]]));
+  editSecretsFile(file, new Map([["gone", undefined]]));
+  const written = new SecretsFile(file);
+  expect(written.keys.map((key) => [key, written.get(key)])).toEqual([...values].map(([key, text]) => [key, { text }]));
+});
+
+test("before a stack's hosts are a cluster, a value goes to the local file", async () => {
+  const controlPlane = {
+    mode: "kubeadm",
+    kubernetesVersion: "1.37.2",
+    clusterName: "shop",
+    ssh: { privateKey: { secure: "unset" } },
+    hosts: { a: { address: "192.0.2.11" } },
+  };
+  const web = { image: "busybox:1.37", secrets: { env: { KEY: { secure: "unset" } } } };
+  const stack = {
+    edition: 4,
+    controlPlane,
+    images: { registry: "registry.example.com" },
+    services: { web },
+    monitoring: { prometheus: { enabled: false } },
+  };
+  await fakeSsh();
+  const { code, text, root } = await runInClone("secret set --env-file .env --stack new", {
+    "Pulumi.new.yaml": stack,
+    ".env": "KEY=first\n",
+  });
+  expect(text).toContain("written to .quorum/secrets.new.yaml, as this checkout has no cluster");
+  expect(code).toBe(0);
+  expect(readFileSync(join(root, ".quorum/secrets.new.yaml"), "utf8")).toBe('services.web.secrets.env.KEY: "first"\n');
+});
