@@ -91,7 +91,7 @@ function noneOnFailure(error: unknown): undefined {
 
 /** @throws with all local values that differ from the cluster's, unless they are accepted or the edition only warns */
 function chooseValues({ stack, options, log }: Run, all: readonly Candidates[]): Map<string, string> {
-  // The stacks of pull requests share one source, and nobody sets their values one by one.
+  // The stacks of pull requests share one source, and no one sets their values one by one.
   const isAccepted = options["set-secrets"] === true || isEphemeral(stack.options.source.values);
   const { refusesOtherSecrets } = defaultsOf(stack.config().edition);
   const set = `npx quorum secret set KEY --stack ${stack.name}`;

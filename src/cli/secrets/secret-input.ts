@@ -46,7 +46,7 @@ export function findKey<Key extends Pick<SecretKey, "key">>(name: string, all: r
   );
 }
 
-/** A value from a prompt that does not show it, or from standard input. @throws if it is empty or no text */
+/** A value from a prompt that does not show it, or from standard input. @throws if it is empty, or not UTF-8 */
 export async function readValue(key: string): Promise<string> {
   if (process.stdin.isTTY && !canPrompt())
     throw new Error(`the value of ${key} is missing, and cannot be asked for here; pass it on standard input`);
