@@ -16,6 +16,10 @@ on:
         description: The environment of an earlier wave of this run, whose images are deployed. Without one, the first stack builds them.
         type: string
         default: ""
+      approval:
+        description: Whether a person must agree. If the environment has no required reviewers, only a run that was started by hand deploys.
+        type: boolean
+        default: false
       directory:
         description: The directory of Pulumi.yaml.
         type: string
@@ -33,8 +37,8 @@ on:
       BACKEND_CREDENTIALS:
       SIGNING_KEY:
 
-# The job has the permissions that its caller grants: `contents: read`, `id-token: write`, and for the label `pull-requests: read`.
-# If this file asked for the last one, GitHub would reject every caller that does not grant it.
+# The job has the permissions that its caller grants: `contents: read`, `id-token: write`, for the label `pull-requests: read`, and for
+# `approval` `actions: read`. If this file asked for the last two, GitHub would reject every caller that does not grant them.
 
 defaults:
   run:
@@ -69,7 +73,15 @@ jobs:
           package-manager-cache: false
       - name: Install the packages
         run: bash -c "$INSTALL"
+      - name: Check the approval
+        id: approval
+        if: inputs.approval
+        run: npx --no quorum github approved "$ENVIRONMENT" >> "$GITHUB_OUTPUT"
+        env:
+          ENVIRONMENT: ${{ inputs.environment }}
+          GITHUB_TOKEN: ${{ github.token }}
       - name: Log in
+        if: steps.approval.outputs.approved != 'false'
         uses: ./.github/actions/login
         with:
           stacks: ${{ inputs.stacks }}
@@ -83,7 +95,7 @@ jobs:
           passphrase: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
           backend-credentials: ${{ secrets.BACKEND_CREDENTIALS }}
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
-        if: inputs.images-from != ''
+        if: inputs.images-from != '' && steps.approval.outputs.approved != 'false'
         with:
           name: images-${{ inputs.images-from }}
           path: ${{ runner.temp }}/earlier
@@ -99,6 +111,7 @@ jobs:
         env:
           GITHUB_TOKEN: ${{ github.token }}
       - name: Deliver
+        if: steps.approval.outputs.approved != 'false'
         run: npx --no quorum deliver "$STACKS" --out "$RUNNER_TEMP/images.json" ${FROM:+--images-from "$RUNNER_TEMP/earlier/images.json"} ${ALLOWED:+--allow-empty-volumes}
         env:
           STACKS: ${{ inputs.stacks }}
@@ -106,6 +119,7 @@ jobs:
           ALLOWED: ${{ steps.label.outputs.allowed }}
           QUORUM_SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        if: steps.approval.outputs.approved != 'false'
         with:
           name: images-${{ inputs.environment }}
           path: ${{ runner.temp }}/images.json

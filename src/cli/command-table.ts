@@ -210,10 +210,21 @@ export const commands: Readonly<Record<string, Command>> = {
     options: ["engine"],
     load: async () => (await import("./ci/drift.ts")).drift,
   },
+  credentials: {
+    group: "review",
+    summary: "create or revoke a kubeconfig with which CI can deploy a stack, or only preview it",
+    ...verbs(cluster, {
+      "create deploy": ["out"],
+      "create preview": ["out"],
+      "revoke deploy": [],
+      "revoke preview": [],
+    }),
+    load: async () => (await import("./ci/credentials.ts")).credentials,
+  },
   github: {
     group: "review",
-    summary: "in GitHub Actions: comment on the pull request, or list the stacks whose previews need a reviewer",
-    words: ["comment PATH", "reviewed STACK…"],
+    summary: "in GitHub Actions: comment on the pull request, or check that environments have reviewers",
+    words: ["comment PATH", "reviewed STACK…", "approved ENVIRONMENT"],
     options: [],
     load: async () => (await import("./ci/github.ts")).github,
   },

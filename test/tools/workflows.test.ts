@@ -181,7 +181,8 @@ describe("permissions", () => {
     for (const { place, job } of runs(/quorum (up|down|preview|deliver|drift|ephemeral) /)) {
       // A cluster that the job creates needs no login.
       if (job.steps.some(({ run = "" }) => run.includes("kind create cluster"))) continue;
-      const first = job.steps.findIndex(({ run = "" }) => run.includes("npx --no quorum"));
+      // The command github only talks to GitHub.
+      const first = job.steps.findIndex(({ run = "" }) => /npx --no quorum (?!github )/.test(run));
       expect(
         job.steps.slice(0, first).map(({ uses }) => uses),
         place,

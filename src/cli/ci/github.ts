@@ -24,15 +24,16 @@ interface Comment {
   readonly user: { readonly login: string };
 }
 
-/** `npx quorum github comment|reviewed`: the requests of the workflows to GitHub's API. */
+/** `npx quorum github comment|reviewed|approved`: the requests of the workflows to GitHub's API. */
 export async function github(argv: string[]): Promise<number> {
   const [action, ...words] = readWords("github", argv).words;
   if (action === "reviewed")
     printLine(`stacks=${JSON.stringify(await reviewedStacks(stacksOf("github reviewed", words)))}`);
+  else if (action === "approved" && words.length === 1) printLine(`approved=${await isApproved(words.join())}`);
   else if (action === "comment" && words.length === 1) await postComments(resolveUserPath(words.join()));
   else
     throw new Error(
-      `github is asked for "${[action, ...words].join(" ")}", but it knows comment PATH and reviewed STACK…`,
+      `github is asked for "${[action, ...words].join(" ")}", but it knows comment PATH, reviewed STACK… and approved ENVIRONMENT`,
     );
   return 0;
 }
@@ -59,21 +60,30 @@ async function request<Answer>(method: string, path: string, body?: object): Pro
   throw new Error(`GitHub answered ${response.status} to ${method} ${path}; check the permissions of the job`);
 }
 
+async function hasReviewers(name: string): Promise<boolean> {
+  const environment = await request<{ protection_rules?: readonly { type: string }[] }>(
+    "GET",
+    `environments/${encodeURIComponent(name)}`,
+  );
+  return environment?.protection_rules?.some(({ type }) => type === "required_reviewers") === true;
+}
+
+/** Whether a person has agreed to this job: by starting its workflow, or as a required reviewer of its environment. */
+async function isApproved(environment: string): Promise<boolean> {
+  if (variable("GITHUB_EVENT_NAME") === "workflow_dispatch" || (await hasReviewers(environment))) return true;
+  printToStderr(
+    `::notice::${environment} is not deployed, as its environment has no required reviewers; start this workflow by hand, under Actions`,
+  );
+  return false;
+}
+
 /** A preview runs a branch's code with credentials, and no file of a repository can require a reviewer for that. */
 async function reviewedStacks(stacks: readonly string[]): Promise<string[]> {
   const exempt = (process.env["WITHOUT_REVIEW"] ?? "").split(/\s+/);
   const found: string[] = [];
   for (const stack of stacks) {
     const name = `${stack}-preview`;
-    const environment = await request<{ protection_rules?: readonly { type: string }[] }>(
-      "GET",
-      `environments/${encodeURIComponent(name)}`,
-    );
-    if (
-      exempt.includes(stack) ||
-      environment?.protection_rules?.some(({ type }) => type === "required_reviewers") === true
-    )
-      found.push(stack);
+    if (exempt.includes(stack) || (await hasReviewers(name))) found.push(stack);
     else
       printToStderr(
         `::notice::no preview of ${stack}: the environment ${name} has no required reviewers (docs/delivery/delivery.md)`,

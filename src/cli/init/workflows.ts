@@ -149,11 +149,18 @@ function callers({ stacks, template, branch, uses, inputs }: Repository): Record
   const waves = wavesOf(stacks);
   const deployments = waves.map(({ name, stacks: own }, index) => {
     const before = waves[index - 1]?.name;
+    // A wave that follows production needs its images.
+    const needsApproval = waves.slice(0, index + 1).some((wave) => wave.stacks.some(isProduction));
     return job(
       name,
       "deploy",
-      `${reads}, pull-requests: read`,
-      { stacks: own.join(" "), environment: name, ...(before && { "images-from": before }) },
+      `${needsApproval ? "actions: read, " : ""}${reads}, pull-requests: read`,
+      {
+        stacks: own.join(" "),
+        environment: name,
+        ...(before && { "images-from": before }),
+        ...(needsApproval && { approval: true }),
+      },
       before,
     );
   });
@@ -165,9 +172,9 @@ function callers({ stacks, template, branch, uses, inputs }: Repository): Record
       [job("review", "review", `actions: read, ${comments}`, { stacks: stacks.join(" ") })],
     ),
     ".github/workflows/quorum-deliver.yml": file(
-      "Each merge, in waves with the images of the first. Required reviewers of an environment approve its wave.",
+      "Each merge, in waves with the images of the first. Production needs its environment's reviewers, or a start by hand.",
       "Deliver",
-      `  push: { branches: [${JSON.stringify(branch)}] }`,
+      `  push: { branches: [${JSON.stringify(branch)}] }\n  workflow_dispatch:`,
       deployments,
     ),
     ".github/workflows/quorum-drift.yml": file(

@@ -38,7 +38,7 @@ export const optionTable = {
   timeout: {
     type: "string",
     value: "SECONDS",
-    help: "timeout for resources to become ready or to be deleted (default: 300, or what probes.startupSeconds needs; for job run, the job's deadline)",
+    help: "timeout for resources to become ready or to be deleted (default: 300, or what probes.startupSeconds needs, and none while a migration runs; for job run, the job's deadline)",
   },
   compile: {
     type: "boolean",
@@ -55,6 +55,7 @@ export const optionTable = {
     isPath: true,
     help: {
       render: "the output directory",
+      credentials: "with create: the file for the kubeconfig",
       bundle: "the output file, such as dev.tar",
       diff: "the output file (default: the terminal)",
       review: "a directory for the Markdown of each stack, and for what --head-dir reads",

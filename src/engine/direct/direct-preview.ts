@@ -4,11 +4,13 @@ import { chooseTargets } from "../planner/choose-targets.ts";
 import { findHome } from "../inventory/find-home.ts";
 import { createImportFile } from "../pulumi-cli/import-file.ts";
 import { findLosses, type DataLoss, lossLines } from "../inventory/data-loss.ts";
+import { isForbidden } from "../kubernetes/kubectl.ts";
 import { pulumiId } from "../runtime/objects.ts";
 import { countChanges, changeLines, previewJson, previewLines, summarize } from "../planner/report.ts";
-import { claimOf, type Evaluation, evaluate, openCluster, type Session } from "../session/session.ts";
+import { claimOf, type Evaluation, evaluate, kubectlSettings, openCluster, type Session } from "../session/session.ts";
 import { ExitError } from "../../system/errors.ts";
 import { paintChange } from "../../system/terminal.ts";
+import { planReadOnly } from "./read-only-plan.ts";
 
 /** Prints what `up` would change; changes nothing. With `json`, returns the same in machine-readable form. */
 export async function preview(session: Session, json: boolean, expectsNoChange = false): Promise<object | undefined> {
@@ -48,7 +50,13 @@ async function planOf(
   if (cluster !== undefined) {
     const kubectl = await openCluster(session, cluster);
     const home = await findHome(kubectl, claimOf(session), objects);
-    const plan = await planStack(session, kubectl, home, program);
+    const plan = await planStack(session, kubectl, home, program).catch(async (error: unknown) => {
+      if (!isForbidden(error)) throw error;
+      session.log(
+        "this account may not try changes or read Secrets, so the API server does not check them, and neither secrets nor the reruns of jobs with secrets are compared",
+      );
+      return planReadOnly(session, await kubectlSettings(session, cluster), home, program);
+    });
     return { plan, losses: await findLosses(kubectl, plan) };
   }
   if (objects.length > 0)

@@ -1,5 +1,5 @@
 import { parseJson } from "../../plan/util/index.ts";
-import { KubectlClient, KubectlError, resourceName } from "../../system/kubectl.ts";
+import { isForbidden, KubectlClient, KubectlError, resourceName } from "../../system/kubectl.ts";
 import { pause, type ProcessResult } from "../../system/process.ts";
 import { maskSecrets } from "../../system/secret-values.ts";
 import { describe, identityOf, keyOf, type KubeObject, mayOwn, type ObjectIdentity } from "../runtime/objects.ts";
@@ -92,12 +92,32 @@ export class Kubectl extends KubectlClient {
     return parseObjects(result.stdout).filter(({ metadata }) => names.has(metadata.name));
   }
 
-  /** All objects of these kinds with a label, in all namespaces; kinds that the cluster does not have are skipped. */
+  /**
+   * All objects of these kinds with a label; kinds that the cluster does not have are skipped. An account that cannot list all namespaces
+   * gets the objects of those that have the label too.
+   */
   async listByLabel(kinds: readonly { apiVersion: string; kind: string }[], selector: string): Promise<KubeObject[]> {
+    return this.#listIn(["-A"], kinds, selector).catch(async (error: unknown) => {
+      if (!isForbidden(error)) throw error;
+      const namespaces = await this.#listIn([], [{ apiVersion: "v1", kind: "Namespace" }], selector);
+      if (namespaces.length === 0) throw error;
+      const inside = kinds.filter(({ kind }) => kind !== "Namespace");
+      const found = await Promise.all(
+        namespaces.map(({ metadata }) => this.#listIn(["-n", metadata.name], inside, selector)),
+      );
+      return [...(inside.length < kinds.length ? namespaces : []), ...found.flat()];
+    });
+  }
+
+  async #listIn(
+    scope: readonly string[],
+    kinds: readonly { apiVersion: string; kind: string }[],
+    selector: string,
+  ): Promise<KubeObject[]> {
     let names = kinds.map(resourceName);
     while (names.length > 0) {
       const result = await this.run([
-        ...["get", names.join(","), "-A", "-l", selector],
+        ...["get", names.join(","), ...scope, "-l", selector],
         ...["--ignore-not-found", "-o", "json"],
       ]);
       if (result.code === 0) return parseObjects(result.stdout);

@@ -20,7 +20,7 @@ export async function planStack(
     home,
     waves,
     session.targets,
-    unchangedCache(session, home),
+    session.isUncached === true ? undefined : unchangedCache(session, home),
     session.allowsEmpty,
     dataRulesOf(session.config.values),
     pulumi,

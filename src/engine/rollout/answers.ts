@@ -144,7 +144,9 @@ export class AnswerWatch {
       logMask(this.#kubectl, pod),
       new Evidence(this.#kubectl).currentLog(pod, service),
     ]);
-    const lines = (mask?.(log) ?? "").split("\n").filter((line) => line.trim() !== "");
+    const lines = (mask?.(log) ?? "")
+      .split("\n")
+      .filter((line, index, all) => line.trim() !== "" && line !== all[index - 1]);
     return [
       `the new pods of ${workload.metadata.name} answer GET ${request.path} only with ${status}, where the old ones answered ${before}; fix the app. If it only needs time to start, set quorum:services.${service}.probes to a path that fails until then`,
       ...lines.slice(-shownLines).map((line) => `    ${line}`),

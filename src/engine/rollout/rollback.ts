@@ -52,7 +52,7 @@ async function rollBack(failed: readonly KubeObject[], settings: RollbackSetting
       if (failed.includes(workload)) lines.push(`${nameOf(workload)} is not rolled back: ${refusal}`);
       continue;
     }
-    const revision = `its last working revision (image ${imagesOf(goodState.template)})`;
+    const revision = `its last working revision (image ${imagesOf(goodState.template).replaceAll(/(@sha256:\w{12})\w+/g, "$1")})`;
     log(`rolling ${nameOf(workload)} back to ${revision}`);
     try {
       await restore(workload, goodState);

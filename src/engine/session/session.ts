@@ -19,7 +19,7 @@ import type { StackHome } from "../inventory/stack-home.ts";
 import { UnchangedCache } from "../kubernetes/unchanged-cache.ts";
 import type { DataLoss } from "../inventory/data-loss.ts";
 import { DirectMonitor, type Skip, type ResourceProviders } from "../runtime/monitor.ts";
-import { type DesiredObject, secretsOf } from "../runtime/objects.ts";
+import { type DesiredObject, type KubeObject, secretsOf } from "../runtime/objects.ts";
 import { collectObjects } from "../runtime/collect-objects.ts";
 import type { CachingKubectl } from "../kubernetes/caching-kubectl.ts";
 import type { Registration } from "../runtime/registration.ts";
@@ -68,6 +68,10 @@ export interface Session {
   readonly confirm?: ((losses: readonly DataLoss[]) => Promise<void>) | undefined;
   /** Throws if the other engine has the stack. It is set if the cluster could not be read when the engine was chosen. @default no check */
   readonly checkEngine?: ((kubectl: Kubectl) => Promise<void>) | undefined;
+  /** Waits until no migration of an earlier deployment runs, and returns those that had not ended. @default no wait */
+  readonly awaitMigrations?: ((kubectl: Kubectl) => Promise<readonly KubeObject[]>) | undefined;
+  /** Whether the user has set the timeout, which then also counts while a migration runs. @default false */
+  readonly hasTimeout?: boolean | undefined;
   /** `--allow-empty-volumes`. @default false */
   readonly allowsEmpty?: boolean | undefined;
   /** Cluster reads cached by `lookAhead`. @default an `up` reads everything */
@@ -76,6 +80,8 @@ export interface Session {
   readonly skip?: Skip | undefined;
   /** Whether the user is about to change the images' code repeatedly. @default false */
   readonly isDev?: boolean;
+  /** Whether its comparisons are too weak for later commands to rely on. @default false */
+  readonly isUncached?: boolean;
   readonly log: (line: string) => void;
 }
 

@@ -15,3 +15,4 @@ export { hasUserNamespaces, rootProblems, rootWorkloads, type RuntimeNode } from
 export { securityProblems } from "./security-checks.ts";
 export { admits, planSecurity, remoteDenials } from "./security.ts";
 export { type PodSource, refusedPodsWarning } from "./refused-pods.ts";
+export { ciAccountObjects, type CiPurpose } from "./ci-account.ts";

@@ -62,3 +62,16 @@ test("a branch is previewed only for stacks with required reviewers, and those t
   await github(["reviewed", "dev test staging prod"]);
   expect(output.mock.calls.join("")).toBe('stacks=["dev","prod"]\n');
 });
+
+test.each([
+  ["push", "prod-preview", true],
+  ["push", "test-preview", false],
+  ["push", "missing", false],
+  ["workflow_dispatch", "missing", true],
+])("after a %s, a deployment to the environment %s is approved: %s", async (event, environment, isApproved) => {
+  await inActions(undefined, { GITHUB_EVENT_NAME: event });
+  const output = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  onTestFinished(() => output.mockRestore());
+  await github(["approved", environment]);
+  expect(output.mock.calls.join("")).toBe(`approved=${isApproved}\n`);
+});

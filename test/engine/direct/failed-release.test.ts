@@ -33,7 +33,7 @@ const imageOf = (workload: KubeObject) => templateOf(workload).spec?.containers?
 async function release(before: readonly KubeObject[], after: readonly KubeObject[], isRequired = true) {
   const cluster = new FakeCluster([]);
   const roll = (workload: KubeObject) => {
-    const { name: app, namespace } = workload.metadata;
+    const { name: app, namespace = "" } = workload.metadata;
     const labels = { app, "pod-template-hash": imageOf(workload) };
     const pod = object("Pod", app, {
       namespace,
