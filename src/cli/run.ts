@@ -35,8 +35,6 @@ export interface Run {
   readonly secretVersions?: Readonly<Record<string, string>>;
   /** What the deployment adds to the store of secrets. */
   readonly storeChanges?: StoreChanges;
-  /** Whether the stack has placeholders for its secrets, as a preview by an account that may not read them. */
-  readonly lacksSecrets?: boolean;
   /** Set by `apply`. */
   readonly outputs?: Outputs;
   readonly summary?: Counts | undefined;

@@ -5,7 +5,9 @@ import { type Release, shortCommit } from "./release.ts";
 
 /** What a release changed, compared with the deployed one before it. @param releases the latest first */
 export function changesOf(release: Release, releases: readonly Release[]): string[] {
-  if (release.rollbackTo !== undefined) return [`rollback to ${release.rollbackTo}`];
+  // A secret that is set after a rollback is deployed with the restored app.
+  const secrets = (release.changes ?? []).filter((change) => change.startsWith("secret "));
+  if (release.rollbackTo !== undefined) return [`rollback to ${release.rollbackTo}`, ...secrets];
   const before = releases.find(({ number, result }) => number < release.number && result === "deployed");
   if (release.number === 1) return ["first release"];
   const changes = release.changes ?? (before && releaseChanges(before, release));

@@ -49,7 +49,7 @@ export async function chooseSecrets(run: Run, { mayHide = false } = {}): Promise
     store?.forbidden.includes(storeNamespaceOf(secret, config) ?? config.namespaces.apps) === true;
   if (mayHide && declared.some(isHidden)) {
     log("this account may not read Secrets, so the values of secrets are not compared");
-    return { ...run, stack: withValues(stack, placeholdersFor(open)), lacksSecrets: true };
+    return { ...run, stack: withValues(stack, placeholdersFor(open)) };
   }
   const hidden = secrets.filter(isHidden).map(({ key }) => key);
   if (hidden.length > 0) log(`warning: this account may not read the stored values of ${list(hidden)}`);

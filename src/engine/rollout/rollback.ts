@@ -86,7 +86,7 @@ async function othersOfRelease(
   return live.filter((workload) => followsRelease(workload) && !hasData(workload));
 }
 
-/** Whether a workload is a known database. Nobody has asked to roll back a StatefulSet with claims, which is probably one too. */
+/** Whether a workload is a known database. Unless it has asked for a rollback itself, every StatefulSet with claims counts as one. */
 function hasData(workload: KubeObject): boolean {
   const isUnknownServer = workload.kind === "StatefulSet" && followsRelease(workload);
   return claimUsers([workload], knownImages()).some(
