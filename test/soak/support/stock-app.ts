@@ -16,6 +16,8 @@ export type Answers = Record<string, number>;
 export function stockSections(keys: Readonly<Partial<Record<"stock" | "kiosk" | "db", Sections>>> = {}): Sections {
   const build = (RELEASE: string) => ({ context: "test/fixtures/stock-app", network: "host", args: { RELEASE } });
   const resources = { cpuMillis: 10, memoryMiB: 64, memoryLimitMiB: 256 };
+  // On a busy machine, probes with the default timeout would restart the pods, which fails requests.
+  const probes = { timeoutSeconds: 30 };
   const common = {
     image: "stock-1",
     replicas: 1,
@@ -23,8 +25,8 @@ export function stockSections(keys: Readonly<Partial<Record<"stock" | "kiosk" | 
     env: { PGHOST: "db", PGUSER: "postgres" },
     secrets: { generated: { PGPASSWORD: "db/password" } },
   };
-  const server = { ...common, port: 8080, protocol: "http", calls: ["db"] };
-  const client = { ...common, command: ["sleep", "infinity"], ports: [], probes: { command: ["true"] } };
+  const server = { ...common, port: 8080, protocol: "http", probes, calls: ["db"] };
+  const client = { ...common, command: ["sleep", "infinity"], ports: [], probes: { ...probes, command: ["true"] } };
   return {
     edition: newestEdition,
     images: { ...appImages, builds: { "stock-1": build("1"), "stock-2": build("2") } },
@@ -38,6 +40,7 @@ export function stockSections(keys: Readonly<Partial<Record<"stock" | "kiosk" | 
         image: "postgres:15",
         env: { PGDATA: "/var/lib/postgresql/data/pgdata" },
         resources,
+        probes,
         secrets: { generated: { POSTGRES_PASSWORD: "db/password" } },
         volumes: { data: { mountPath: "/var/lib/postgresql/data", storageGiB: 1, backup: false } },
         ...keys.db,
