@@ -6,6 +6,7 @@ import { useBuiltImages } from "./built-images.ts";
 import { markRecorded } from "./cluster/cluster-record.ts";
 import { annotateDetected } from "./cluster/detected-annotation.ts";
 import type { StackContext } from "./context.ts";
+import { ignoreJobFields } from "./ignored-job-fields.ts";
 import { literalSecrets } from "./literal-secrets.ts";
 import { encryptedValues } from "./load-config.ts";
 import { markSecrets } from "./mark-secrets.ts";
@@ -13,6 +14,7 @@ import type { CreatedServices } from "./outputs.ts";
 import type { ObjectPatches } from "./patches.ts";
 import { meshExclusions } from "./traffic.ts";
 import { isRollback, keepsJobs } from "../config/rollback-run.ts";
+import { isPulumiEngine } from "./supervisor.ts";
 import { suspendJobs } from "./suspend-jobs.ts";
 
 interface TransformationInputs {
@@ -31,6 +33,7 @@ export function objectTransformations(
     services.collect,
     isRollback(pulumi.runtime.allConfig()) &&
       suspendJobs(Object.keys(config.jobs), keepsJobs(pulumi.runtime.allConfig())),
+    isPulumiEngine() && ignoreJobFields,
     // Before the labels, so that no patch can remove those that the stack finds its objects with.
     patches.transform,
     labelObjects(stack, config.owner),

@@ -34,7 +34,7 @@ import {
   withUndoneSteps,
 } from "./pulumi-state.ts";
 import { targetFlags } from "./pulumi-targets.ts";
-import { excludedFlags, staleObjects, stateEntries } from "./state-objects.ts";
+import { excludedFlags, mislabelledJobs, staleObjects, stateEntries } from "./state-objects.ts";
 import { reportChecks, rolloutOf, supervise } from "./supervise.ts";
 
 /** The Pulumi CLI on a stack that exists. */
@@ -177,7 +177,8 @@ async function upWith(
   const refreshesLater = isStale && cluster === undefined;
   // Only these are refreshed, as a Job that its TTL has deleted would run again.
   const stale = isStale || cluster === undefined ? [] : staleObjects(exported, cluster.plan).map(({ urn }) => urn);
-  // A refresh that misses a Job makes Pulumi create it. To replace it, Pulumi would first delete the services that wait for it.
+  if (!isStale && cluster !== undefined) stale.push(...mislabelledJobs(exported));
+  // A refresh that misses a Job makes Pulumi create it.
   if (cluster !== undefined)
     for (const { failed, desired } of cluster.plan.reruns ?? []) {
       await deleteFailed(cluster.kubectl, failed, session.timeoutSeconds);

@@ -62,8 +62,8 @@ function refuseTransfers({ cluster }: CheckedStack): void {
 }
 
 /**
- * A program cannot remove a failed Job from Pulumi's state. If the Job differed from that state, Pulumi would replace it, and for that first
- * delete the services that wait for it. Whether it gets a new name is only known once its image is built.
+ * A program cannot remove a failed Job from Pulumi's state.
+ * Whether it gets a new name is only known once its image is built.
  */
 function warnAboutReruns({ log }: Session, { cluster }: CheckedStack): void {
   for (const { name } of cluster?.plan.reruns ?? [])

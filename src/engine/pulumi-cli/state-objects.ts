@@ -41,6 +41,14 @@ export function staleObjects(exported: string, { changes }: ChangePlan): StaleOb
   });
 }
 
+/** The URNs of Jobs that Pulumi would replace unless they are refreshed: an update by release 0.2.1 has put their generated labels into the state. */
+export function mislabelledJobs(exported: string): string[] {
+  const hasLabel = (value: unknown) => JSON.stringify(value ?? "").includes("controller-uid");
+  return parseState(exported).resources.flatMap(({ urn, type, inputs, outputs }) =>
+    type === "kubernetes:batch/v1:Job" && hasLabel(valueAt(outputs, ["__inputs"])) && !hasLabel(inputs) ? urn : [],
+  );
+}
+
 /**
  * Flags that keep a preview from showing what is no change: the removal of an image's build from the state, as its digest is pinned.
  *
