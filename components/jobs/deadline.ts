@@ -29,6 +29,7 @@ const killedExitCodes = [137, 143];
  */
 export function deadlineOf(args: DeadlineArgs, container: string): Deadline {
   const { activeDeadlineSeconds = 600, keepsStoppedPods = false, pod = {} } = args;
+  if (activeDeadlineSeconds === Infinity) return { job: { podFailurePolicy }, pod: {} };
   if (!keepsStoppedPods || pod.activeDeadlineSeconds !== undefined)
     return { job: { activeDeadlineSeconds, podFailurePolicy }, pod: {} };
   const grace = pod.terminationGracePeriodSeconds;

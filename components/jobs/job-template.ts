@@ -79,7 +79,9 @@ export interface JobArgs {
   readonly completionMode?: "NonIndexed" | "Indexed" | undefined;
   /** CPU, memory and disk of each of its pods. @default 100 millicores, 128 MiB of memory, 256 MiB of disk */
   readonly resources?: ResourceArgs;
-  /** Seconds after which a run is stopped and counts as failed. @default 600 */
+  /** The resources that count for the name of a one-off Job, so that a new default does not repeat it. @default resources */
+  readonly namedResources?: ResourceArgs | undefined;
+  /** Seconds after which a run is stopped and counts as failed; Infinity for no deadline. @default 600 */
   readonly activeDeadlineSeconds?: number;
   /** Whether a pod that is stopped at the deadline is kept, with its log. A pod that is killed, also for its memory, is then not retried. @default false */
   readonly keepsStoppedPods?: boolean | undefined;

@@ -32,6 +32,7 @@ export interface JobSettings extends Pick<
   | "searches"
   | "pod"
   | "container"
+  | "namedResources"
 > {
   /** Undefined: the job runs once. */
   readonly schedule?: string | undefined;
@@ -86,6 +87,8 @@ export interface JobsArgs {
   readonly services: Readonly<Record<string, CalledService>>;
   /** The component of each service: a job that calls it is created once it is ready. @default none */
   readonly after?: ReadonlyMap<string, pulumi.Resource>;
+  /** Options of a job's component, such as those that make it wait for a migration. @default none */
+  readonly optionsOf?: (job: string) => pulumi.ComponentResourceOptions;
   /** Resolves an image's name to its reference. */
   readonly image: (name: string) => pulumi.Input<string>;
   /** Image for `call`, with Node 22 or newer. */
@@ -143,8 +146,9 @@ export class Jobs extends pulumi.ComponentResource {
       storageClassName: args.storageClassName,
       ...(args.retainVolumes !== undefined && { retainVolumes: args.retainVolumes }),
     };
+    const opts = { ...args.optionsOf?.(jobName), parent: this };
     return schedule === undefined
-      ? new OneOffJob(jobName, common, { parent: this })
-      : new ScheduledJob(jobName, { ...common, schedule, showsRuns: args.showsRuns }, { parent: this });
+      ? new OneOffJob(jobName, common, opts)
+      : new ScheduledJob(jobName, { ...common, schedule, showsRuns: args.showsRuns }, opts);
   }
 }

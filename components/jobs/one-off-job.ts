@@ -2,9 +2,12 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { ConnectablePods } from "../../src/plan/connections/index.ts";
 import { secretHash } from "../../src/plan/util/index.ts";
-import { oneOffJobName } from "../../src/plan/jobs/index.ts";
+import { migrationAnnotation, oneOffJobName } from "../../src/plan/jobs/index.ts";
 import { type JobArgs, jobSpec, createJobParts, podsOf } from "./job-template.ts";
 import { namedCall } from "./named-call.ts";
+
+/** The highest deadline that a job can have. Pulumi's provider would stop waiting for a migration after ten minutes. */
+const longest = "168h";
 
 /**
  * A job that runs once for each version of its content: image, command or call, environment with secrets, resources,
@@ -26,20 +29,22 @@ export class OneOffJob extends pulumi.ComponentResource {
     const ignoreChanges = ["spec.template", "spec.podFailurePolicy"];
     // The Job's deadline must fit that of its pods.
     if (args.keepsStoppedPods === true) ignoreChanges.push("spec.activeDeadlineSeconds");
+    const isMigration = args.annotations?.[migrationAnnotation] !== undefined;
     this.job = new k8s.batch.v1.Job(
       `${name}-job`,
       {
         metadata: { name: nameOf(parts.name, args), namespace: args.namespace, labels: parts.labels },
         spec: jobSpec(args, parts),
       },
-      { parent: this, ignoreChanges },
+      { parent: this, ignoreChanges, ...(isMigration && { customTimeouts: { create: longest, update: longest } }) },
     );
     this.registerOutputs({});
   }
 }
 
 function nameOf(name: string, args: JobArgs): pulumi.Output<string> {
-  const { command, call, resources, pod, container, secrets = {} } = args;
+  const { command, call, pod, container, secrets = {} } = args;
+  const resources = args.namedResources ?? args.resources;
   // The hash includes secrets, so it must be expensive to guess: a name cannot be secret itself.
   const env = pulumi
     .output({

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { basename } from "node:path";
 import { chooseEngine, type CliChoice, type EngineChoice, missingState } from "../engine/choose-engine.ts";
 import { serviceNamespaces } from "../engine/diagnosis/cause.ts";
-import { visitorRequests } from "../engine/rollout/answers.ts";
+import { visitorRequests } from "../engine/diagnosis/visitor-requests.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { PushedImage } from "../engine/images/image.ts";
 import {
@@ -19,6 +19,7 @@ import type { Session } from "../engine/session/session.ts";
 import { enforce, evaluatePolicies } from "../engine/session/enforce-policy.ts";
 import { type Stack, workspace } from "../engine/stack-file/load-stack.ts";
 import { newOwner } from "../engine/stack-file/owner.ts";
+import { awaitEarlierMigrations } from "./app/earlier-migrations.ts";
 import { openStackCluster } from "./open-cluster.ts";
 import { deployTimeoutSeconds } from "./options/deploy-timeout.ts";
 import type { Log } from "./output.ts";
@@ -181,6 +182,8 @@ export async function openSession(run: Run, secrets: "required" | "available" = 
       docker: dockerForBuilds,
     },
     timeoutSeconds: deployTimeoutSeconds(options, config),
+    hasTimeout: options.hasTimeout,
+    awaitMigrations: (kubectl) => awaitEarlierMigrations(run, kubectl),
     services: serviceNamespaces(config),
     visitors: visitorRequests(config),
     existing: options.existing,

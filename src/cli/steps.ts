@@ -10,7 +10,7 @@ import { NotCompiledError } from "../local/toolchain/index.ts";
 import { etcdJobsOf } from "../plan/control-plane/etcd-jobs/index.ts";
 import { requiredImages } from "../plan/features/index.ts";
 import { accessHints, withBalancedUrls } from "./access-hints.ts";
-import { withMigrationLogs } from "./app/migration-logs.ts";
+import { migrationsOf, withJobLogs } from "./app/migration-logs.ts";
 import { waitForCertificates } from "./certificates.ts";
 import { formatExisting, reportExisting } from "./control-plane/existing-report.ts";
 import { compareHosts } from "./control-plane/host-check.ts";
@@ -114,7 +114,7 @@ export async function apply(
         ...options,
       }),
     );
-  const { outputs, summary } = await withMigrationLogs(run, () =>
+  const { outputs, summary } = await withJobLogs(run, migrationsOf(run.stack.config()), () =>
     openDevEngine === undefined ? recordRelease(run, up) : up(),
   );
   return { ...run, outputs, summary };

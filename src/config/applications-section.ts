@@ -8,6 +8,7 @@ import { knownImages } from "./read-known-images.ts";
 import { accountOwner, inheritFrom } from "./inherit.ts";
 import { staleMigrationWarnings } from "./inherited-version.ts";
 import { withRetries } from "./job-retries.ts";
+import { withMigrations } from "./migrations.ts";
 import type { EditionDefaults } from "./schema/editions.ts";
 import { sections } from "./schema/sections.ts";
 import { jobName, jobSchema } from "./schema/jobs.ts";
@@ -63,7 +64,8 @@ export function readApplications(
     });
   const wholeServices = whole("services", given);
   const services = readEach(wholeServices, "services", read, serviceName, serviceSchema);
-  const wholeJobs = whole("jobs", spelled("jobs", Object.keys(jobSchema.shape)));
+  const givenJobs = spelled("jobs", Object.keys(jobSchema.shape));
+  const wholeJobs = whole("jobs", givenJobs);
   const jobs = readEach(wholeJobs, "jobs", read, jobName, jobSchema);
   warn(staleMigrationWarnings(mapOf(wholeJobs), mapOf(wholeServices)));
   const known = knownImages();
@@ -91,7 +93,9 @@ export function readApplications(
     ),
     jobs: mapValues(jobs, (item, name) => withAccount("jobs", name, withOwnRetries(name, completeJob(item)))),
   };
-  const { problems, warnings, ...workloads } = withSharedClaims(completed, known, defaults);
+  const ordered = withMigrations(completed, { services: mapOf(given), jobs: mapOf(givenJobs) }, defaults);
+  warn(ordered.warnings);
+  const { problems, warnings, ...workloads } = withSharedClaims(ordered, known, defaults);
   note(problems);
   warn(warnings);
   return workloads;

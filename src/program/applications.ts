@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { Jobs } from "../../components/jobs/jobs.ts";
+import { Jobs, type JobsArgs } from "../../components/jobs/jobs.ts";
 import { defaultsOf } from "../config/schema/editions.ts";
 import { job, namespaceRoleOf, type SecuredPods, service as serviceParty } from "../plan/calls/index.ts";
 import { searchesOf } from "../plan/connections/index.ts";
@@ -17,6 +17,7 @@ import { podHosts, portsOf } from "../plan/services/index.ts";
 import { calleesOf, jobsBefore, startOrder } from "../plan/jobs/index.ts";
 import { autoscalersOfService } from "../plan/workloads/index.ts";
 import { requestedHostname } from "../plan/ingress/index.ts";
+import { afterJobs } from "../../components/platform/after-jobs.ts";
 import { nameAfter } from "../../components/platform/derive.ts";
 import type { IngressController } from "../../components/platform/ingress-controller.ts";
 import { Ingresses } from "../../components/workload/ingresses.ts";
@@ -41,10 +42,16 @@ export function createApplications(
   platform: Platform,
   controller: IngressController | undefined,
 ): ReadonlyMap<string, Workload> {
-  const workloads = createServices(context, platform);
+  const migrations = new Map<string, Jobs>();
+  const workloads = createServices(context, platform, migrations);
   createIngress({ context, platform, workloads }, controller);
   const others = Object.entries(context.config.jobs).filter(([, { before }]) => before.length === 0);
-  createJobs("jobs", Object.fromEntries(others), { context, platform, workloads });
+  const optionsOf = (name: string) => {
+    const awaited = [...migrations].filter(([migration]) => context.config.jobs[migration]?.beforeJobs?.includes(name));
+    const runs = awaited.flatMap(([, { oneOff }]) => oneOff.map((run) => run.job));
+    return afterJobs(runs, sharesAccount(name, context));
+  };
+  createJobs("jobs", Object.fromEntries(others), { context, platform, workloads }, optionsOf);
   createBackups(context, platform, workloads);
   return workloads;
 }
@@ -56,7 +63,16 @@ interface Context {
   readonly workloads: ReadonlyMap<string, Workload>;
 }
 
-function createJobs(name: string, given: StackContext["config"]["jobs"], { context, platform, workloads }: Context) {
+/** Whether a job or a service uses the ServiceAccount of another one. */
+const sharesAccount = (name: string, { config }: StackContext): boolean =>
+  Object.values({ ...config.services, ...config.jobs }).some(({ serviceAccount }) => serviceAccount?.name === name);
+
+function createJobs(
+  name: string,
+  given: StackContext["config"]["jobs"],
+  { context, platform, workloads }: Context,
+  optionsOf: JobsArgs["optionsOf"] = () => ({}),
+) {
   const { config, provider, images, connections } = context;
   const jobs = mapValues(given, (item, jobName) => ({
     ...item,
@@ -71,6 +87,7 @@ function createJobs(name: string, given: StackContext["config"]["jobs"], { conte
       withSecrets: platform.withSecrets("apps"),
       services: config.services,
       after: workloads,
+      optionsOf,
       image: images.of,
       callImage: images.thirdParty("node"),
       storageClassName: platform.storageClassName,
@@ -99,10 +116,10 @@ function namespaceOf(item: SecuredPods & Pick<Service, "secrets">, platform: Pla
   return generated ? platform.withSecrets(namespaceRoleOf(item)) : platform.nameOf(namespaceRoleOf(item));
 }
 
-function createServices(context: StackContext, platform: Platform): Map<string, Workload> {
+/** @param created receives the jobs with `before`, by name */
+function createServices(context: StackContext, platform: Platform, created: Map<string, Jobs>): Map<string, Workload> {
   const { services, jobs } = context.config;
   const workloads = new Map<string, Workload>();
-  const created = new Map<string, Jobs>();
   const createdBefore = (service: string) =>
     jobsBefore(service, jobs).flatMap((name) => {
       const item = jobs[name];
@@ -119,10 +136,14 @@ function createServices(context: StackContext, platform: Platform): Map<string, 
   for (const name of startOrder(Object.keys(services), jobs, services)) {
     const service = services[name];
     if (service === undefined) continue;
-    const isShared = Object.values(jobs).some(({ serviceAccount }) => serviceAccount?.name === name);
+    const isShared = sharesAccount(name, context);
     const accountNamespace = isShared ? platform.nameOf(namespaceRoleOf(service)) : undefined;
-    const earlier = [...createdBefore(name), ...(service.after ?? []).flatMap((other) => workloads.get(other) ?? [])];
-    workloads.set(name, createService(name, { ...service, accountNamespace }, context, waitingFor(earlier, platform)));
+    const opts = afterJobs(createdBefore(name), isShared);
+    const earlier = (service.after ?? []).flatMap((other) => workloads.get(other) ?? []);
+    workloads.set(
+      name,
+      createService(name, { ...service, accountNamespace }, context, waitingFor(earlier, platform), opts),
+    );
   }
   return workloads;
 }
@@ -142,6 +163,7 @@ function createService(
   service: Service & Pick<WorkloadArgs, "accountNamespace">,
   { config, provider, images, connections }: StackContext,
   platform: Platform,
+  opts: pulumi.ComponentResourceOptions,
 ): Workload {
   const { collector, existing, tls } = config.monitoring;
   const gateway = collector.gateway.enabled
@@ -177,7 +199,7 @@ function createService(
       hosts: podHosts(config.controlPlane),
       scaledBy: autoscalersOfService(name, config),
     },
-    { provider },
+    { ...opts, provider },
   );
 }
 

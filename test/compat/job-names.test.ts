@@ -32,6 +32,10 @@ test.each([
   expect(await nameOf(job)).toBe(name);
 });
 
+test("the memory and the deadline that edition 4 gives a migration do not change its name", async () => {
+  expect(await nameOf({ like: "api", command: ["migrate"], before: ["api"] }, 4)).toBe("once-ef3c4ec110");
+});
+
 test("the settings that only repeat a failed job, and edition 4, do not change its name", async () => {
   const settings = {
     access: { configmaps: ["get"] },

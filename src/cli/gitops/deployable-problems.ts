@@ -91,10 +91,10 @@ export function deliveryWarnings({ services, jobs }: Config, tool: DeliveryTool)
         ]
       : []),
     ...Object.entries(jobs)
-      .filter(([, { before }]) => before.length > 0)
+      .filter(([, { before }]) => before.length > 0 && tool !== "argocd")
       .map(
         ([name, { before }]) =>
-          `${title} does not wait for the job ${name} before it starts ${list(before)}, which only up does; deliver a migration one commit ahead, by quorum:jobs.${name}.image`,
+          `${title} does not wait for the job ${name} before it starts ${list(before)}, which up and Argo CD do; deliver a migration one commit ahead, by quorum:jobs.${name}.image`,
       ),
   ];
 }

@@ -91,7 +91,7 @@ export async function renderDeployable(run: Run, settings: Settings): Promise<De
   });
   const plain = delivered.flatMap((item) => item.objects.map((object) => namespaceRole(item.desired, object)));
   const encrypted = objects.filter(isEncrypted).map((desired) => namespaceRole(desired, desired.object));
-  const waves = syncWaves([...plain, ...encrypted]);
+  const waves = syncWaves([...plain, ...encrypted], config);
   const files = plain.map((item) => fileOf(item, tool, waves));
   const source = sourceOf(config, stack, tool, out);
   const problems = [

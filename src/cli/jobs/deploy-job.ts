@@ -59,8 +59,9 @@ export async function deployChangedJob(
   const names: Target["names"] = (object, urn = "") => urns.has(urn) || keyOf(object) === keyOf(identityOf(failed));
   const target = { text: `Job/${name}`, names };
   const { options } = run;
-  const timeoutSeconds = options.hasTimeout === true ? options.timeoutSeconds : longestRunSeconds(own.object);
-  const targeted = { ...run, options: { ...options, targets: [target], timeoutSeconds, hasTimeout: true } };
+  const timeoutSeconds = longestRunSeconds(own.object);
+  const timeout = options.hasTimeout !== true && timeoutSeconds < Infinity && { timeoutSeconds, hasTimeout: true };
+  const targeted = { ...run, options: { ...options, targets: [target], ...timeout } };
   run.log(`the settings of job ${name} have changed since it failed, so they are deployed`);
   using _progress = showProgress(options);
   // A deployment shows the logs of migrations itself.

@@ -126,6 +126,7 @@ export function translateService(service: ComposeService, app: App): TranslatedS
   // Ruby rejects an empty directory as /tmp, as everyone can write to it and it lacks the sticky bit.
   const isRuby = "RUBY_VERSION" in variablesOf(service.image?.config.Env);
   if (isOpenEnded) reportOwnFiles(service, app);
+  const before = isJob ? servicesAfter(name, app) : [];
   const shared = {
     image: built ?? withTag(image),
     command,
@@ -150,9 +151,10 @@ export function translateService(service: ComposeService, app: App): TranslatedS
         ? "image"
         : undefined,
     user,
-    before: isJob ? servicesAfter(name, app) : [],
+    before,
     after: isJob ? [] : servicesBefore(service, app),
-    backoffLimit: isJob && calls.length > 0 ? patientRetries : undefined,
+    // A job with `before` starts once the services that it calls are ready, and must not be repeated.
+    backoffLimit: isJob && before.length === 0 && calls.length > 0 ? patientRetries : undefined,
     resources: { ...(isJob && { memoryLimitMiB: foreignMemoryMiB }), ...resources },
     calls,
     outbound: outboundOf(service, app),

@@ -50,6 +50,8 @@ export interface EditionDefaults {
   readonly sharesClaims: boolean;
   /** Whether a release fails if it only answers visitors with 5xx, and a failed one is rolled back by default. */
   readonly keepsServing: boolean;
+  /** Whether a job with `before` also holds back what is `like` its services, and has their memory and no deadline. */
+  readonly protectsMigrations: boolean;
 }
 
 const first: EditionDefaults = {
@@ -77,6 +79,7 @@ const first: EditionDefaults = {
   protectsRunningRelease: false,
   sharesClaims: false,
   keepsServing: false,
+  protectsMigrations: false,
 };
 const second: EditionDefaults = {
   ...first,
@@ -110,6 +113,7 @@ const fourth: EditionDefaults = {
   protectsRunningRelease: true,
   sharesClaims: true,
   keepsServing: true,
+  protectsMigrations: true,
 };
 
 /** An edition never changes once it is released: a new default needs a new edition. docs/upgrading.md lists them. */

@@ -46,7 +46,7 @@ export const jobSchema = mapping({
   before: list(label("the name of a service", "api"), "service names")
     .default([])
     .describe(
-      "Services whose new version starts only after this job has succeeded, such as a migration of their database. Only without schedule.",
+      "Services whose new version starts only after this job has succeeded, such as a migration of their database. From edition 4 on, also the services and jobs that are `like` them. Only without schedule.",
     ),
   mesh: flag().optional().describe("Whether its pods are in the mesh, if the stack has one. Default: true."),
   concurrencyPolicy: choice(["Forbid", "Allow", "Replace"])
@@ -65,7 +65,9 @@ export const jobSchema = mapping({
     .describe("Maximum delay of a run's start. Kubernetes checks schedules every 10 s."),
   activeDeadlineSeconds: integer(1, 604_800, 600)
     .default(600)
-    .describe("Time after which a run is terminated and has failed."),
+    .describe(
+      "Time after which a run is terminated and has failed. From edition 4 on, an image with `before` has none by default.",
+    ),
   backoffLimit: integer(0, 20, 3)
     .default(3)
     .describe(

@@ -2,6 +2,7 @@ import { defaultProgressSeconds, minReadySeconds } from "../../plan/services/ind
 import { mapLimited } from "../../system/concurrency.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
 import { podSpecOf, servingKinds, specOf, statusOf } from "../kubernetes/live-fields.ts";
+import { isMigration } from "../kubernetes/migrations.ts";
 import { getPermitted } from "../kubernetes/read-objects.ts";
 import { readinessOf } from "../kubernetes/readiness.ts";
 import { podsOf } from "../kubernetes/workload-pods.ts";
@@ -116,7 +117,8 @@ export class RolloutWatch {
       if (diagnosis !== undefined) state.diagnoses.push(diagnosis);
       for (const sighting of reported.filter(({ isReported }) => isReported !== true)) {
         sighting.isReported = true;
-        state.news.push(...linesOf(name, sighting.cause));
+        // The deployment prints the log of a migration as it is written.
+        state.news.push(...linesOf(name, isMigration(workload) ? withoutLog(sighting.cause) : sighting.cause));
       }
     }
     const isPartial = batch.length < workloads.length && state.stuck.length > 0;
@@ -166,5 +168,11 @@ export class RolloutWatch {
 /** Whether others would wait in vain for a workload with this cause. */
 const isFailure = ({ blocks, restarts, id }: Cause): boolean =>
   blocks !== undefined || restarts !== undefined || ["scheduling", "port", "loopback"].includes(id);
+
+const withoutLog = (cause: Cause): Cause => ({
+  ...cause,
+  text: cause.text.replace(/; its last lines:$/, ""),
+  quoted: [],
+});
 
 const keyOfObject = (object: KubeObject): string => keyOf(identityOf(object));

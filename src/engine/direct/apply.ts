@@ -21,13 +21,15 @@ import { timed } from "../../system/phases.ts";
 import type { Wave } from "../runtime/waves.ts";
 import { takeKubectlFields } from "../inventory/kubectl-fields.ts";
 import { reportTask, verboseOnly } from "../../system/progress.ts";
-import { AnswerWatch, type VisitorRequest } from "../rollout/answers.ts";
+import type { VisitorRequest } from "../diagnosis/visitor-requests.ts";
+import { AnswerWatch } from "../rollout/answers.ts";
 import { reportUnready, runsPods } from "../rollout/workload-tasks.ts";
 
 export interface ApplySettings extends WatchSettings {
   readonly lease: Lease;
   readonly home: StackHome;
   readonly timeoutSeconds: number;
+  readonly hasTimeout?: boolean | undefined;
   /** Called when all objects are applied; it runs while the engine waits for them. @default none */
   readonly applied?: (() => Promise<void>) | undefined;
   readonly log: (line: string) => void;

@@ -3,6 +3,7 @@ import type { Counts, Outputs, Rollout } from "../engine.ts";
 import { applyPlan, isEmptyPlan, recordInventory } from "./apply.ts";
 import type { ChangePlan } from "../planner/changes.ts";
 import { planStack } from "../planner/plan-stack.ts";
+import { deleteUnstarted } from "../planner/unstarted-migrations.ts";
 import { DeliveredError } from "../inventory/delivered.ts";
 import { findHome } from "../inventory/find-home.ts";
 import type { StackHome } from "../inventory/stack-home.ts";
@@ -62,20 +63,24 @@ async function applyObjects(
   created: unknown,
   { kubectl, lease, home }: { readonly kubectl: Kubectl; readonly lease: Lease; readonly home: StackHome },
 ): Promise<Counts> {
-  const { log, timeoutSeconds, services, targets = [], confirm, recent, applied } = session;
-  const counts = recent !== undefined && (await recent.isFresh(kubectl, inventoryIdentity(home.name)));
+  const { log, timeoutSeconds, hasTimeout, services, targets = [], confirm, recent, applied } = session;
+  const earlier = (await session.awaitMigrations?.(kubectl)) ?? [];
+  const counts =
+    earlier.length === 0 && recent !== undefined && (await recent.isFresh(kubectl, inventoryIdentity(home.name)));
   const plan = await planStack(session, counts ? recent : kubectl, home, evaluation.waves);
   // The outputs describe the whole stack, and only the selected part matches the program.
   const outputs = targets.length > 0 && plan.inventory !== undefined ? plan.inventory.outputs : created;
   for (const line of changeLines(plan)) log(paintChange(line));
   if (confirm !== undefined) await confirm(await findLosses(kubectl, plan));
   await session.onRollout?.(rolloutOf(evaluation, plan.changes));
+  await deleteUnstarted(session, kubectl, earlier, plan);
   if (!isEmptyPlan(plan)) {
     await applyPlan(plan, plan.waves, outputs, {
       kubectl,
       lease,
       home,
       timeoutSeconds,
+      hasTimeout,
       services,
       visitors: session.visitors,
       applied: applied && (() => applied(outputs)),
@@ -97,6 +102,7 @@ async function applyObjects(
       kubectl,
       log,
       timeoutSeconds,
+      hasTimeout,
       services,
       assertLease,
       jobs,

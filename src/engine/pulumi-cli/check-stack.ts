@@ -55,8 +55,8 @@ interface OpenStack {
 
 /** A stack that Pulumi's engine may change. Disposing it releases the Lease. */
 export interface CheckedStack extends Pick<Evaluation, "resources" | "objects">, AsyncDisposable {
-  /** Undefined if only the policy was checked. */
-  readonly cluster: (OpenStack & { readonly plan: ChangePlan }) | undefined;
+  /** Undefined if only the policy was checked. `earlier` has the migrations that had not ended when the run began. */
+  readonly cluster: (OpenStack & { readonly plan: ChangePlan; readonly earlier: readonly KubeObject[] }) | undefined;
 }
 
 /**
@@ -72,7 +72,9 @@ export async function checkStack(session: Session, run: PulumiRun): Promise<Chec
   const lease = run.isUp && stack !== undefined ? await acquireIfPermitted(stack, session.log) : undefined;
   const release = async () => lease?.release();
   try {
-    const cluster = stack && { ...stack, plan: await planForPulumi(session, stack, program, run) };
+    const earlier =
+      (run.isUp && stack !== undefined ? await session.awaitMigrations?.(stack.kubectl) : undefined) ?? [];
+    const cluster = stack && { ...stack, earlier, plan: await planForPulumi(session, stack, program, run) };
     return { ...program, cluster, [Symbol.asyncDispose]: release };
   } catch (error) {
     await release();

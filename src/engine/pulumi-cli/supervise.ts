@@ -8,6 +8,7 @@ import type { Kubectl, KubectlTarget } from "../kubernetes/kubectl.ts";
 import { readGoodStates, rollsBack } from "../kubernetes/last-good.ts";
 import { annotationsOf, servingKinds } from "../kubernetes/live-fields.ts";
 import { kubectlFieldsLines } from "../planner/report.ts";
+import { deleteUnstarted } from "../planner/unstarted-migrations.ts";
 import { AnswerWatch } from "../rollout/answers.ts";
 import { restoreByReplace, type RollbackSettings, waitOrRollBack } from "../rollout/rollback.ts";
 import { identityOf, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
@@ -62,6 +63,7 @@ export async function supervise(
       transfer: handToPulumi,
       isLeft: isApplied,
     });
+  await deleteUnstarted(session, kubectl, cluster.earlier, plan);
   await stopReplaced(plan.replaced ?? [], { kubectl, timeoutSeconds, log });
   const before = await readGoodStates(kubectl, changes.flatMap(({ live }) => live ?? []).filter(rollsBack));
   const answers = await AnswerWatch.start({ ...session, kubectl }, changes);

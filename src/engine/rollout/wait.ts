@@ -17,6 +17,7 @@ import {
 } from "../runtime/objects.ts";
 import type { OneOffJobs } from "../planner/one-off.ts";
 import { hasReadiness, type ReadinessContext, readinessOf } from "../kubernetes/readiness.ts";
+import { hasRunningPod, isMigration } from "../kubernetes/migrations.ts";
 import { getItems, getPermitted } from "../kubernetes/read-objects.ts";
 import { podsOf, recentExit } from "../kubernetes/workload-pods.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
@@ -27,6 +28,8 @@ import { reportReady, reportUnready } from "./workload-tasks.ts";
 export interface WaitSettings extends WatchSettings {
   readonly log: (line: string) => void;
   readonly timeoutSeconds: number;
+  /** Whether the user has set the timeout. Otherwise it starts again while a migration runs. @default false */
+  readonly hasTimeout?: boolean | undefined;
   /** Gets the diagnoses of all unready workloads, every few seconds. @default each new cause is logged */
   readonly onDiagnoses?: ((state: Pick<RolloutState, "diagnoses" | "news">) => void) | undefined;
   /** Throws if this run no longer holds the stack's lease. */
@@ -78,6 +81,7 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
   let context: ReadinessContext | undefined;
   let output = "";
   let podsSeen = started;
+  let timedFrom = started;
   let diagnoses: readonly Diagnosis[] = [];
   const diagnosisOf = (object: KubeObject) =>
     diagnoses.find(({ workload }) => keyOf(identityOf(workload)) === keyOf(identityOf(object)));
@@ -124,10 +128,12 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
     const now = performance.now();
     const awaited = pending.map(({ object }) => object);
     const failed = pending.filter(({ object }) => readinessOf(object, context).failed === true);
-    const isOver = now - started > timeoutSeconds * 1000;
+    let isOver = now - timedFrom > timeoutSeconds * 1000;
     if (now - podsSeen > podLookSeconds * 1000 || failed.length > 0 || isOver) {
       podsSeen = now;
       const state = await watch.observe(awaited, isOver);
+      const migration = awaited.find((object) => isMigration(object) && hasRunningPod(object, state.pods));
+      if (migration !== undefined && settings.hasTimeout !== true) [timedFrom, isOver] = [now, false];
       const crashed = [...settled].filter(([key, object]) =>
         recentExit(podsOf(object, state.pods), readyAt.get(key) ?? 0),
       );

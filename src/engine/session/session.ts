@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { VisitorRequest } from "../rollout/answers.ts";
+import type { VisitorRequest } from "../diagnosis/visitor-requests.ts";
 import { offline } from "../../config/offline.ts";
 import type { Workspace } from "../../system/files.ts";
 import { rememberSecrets } from "../../system/secret-values.ts";

@@ -1,7 +1,15 @@
 export { jobProblems, scheduleTextProblems } from "./job-checks.ts";
 export { jobRules, maxAgeSeconds, type RunTimes } from "./job-rules.ts";
-export { type CalledService, callEnvironment, type CallSettings, callUrl, jobLabel, oneOffJobName } from "./jobs.ts";
-export { calleesOf, jobsBefore, type StartedJob, startOrder } from "./start-order.ts";
+export {
+  type CalledService,
+  callEnvironment,
+  type CallSettings,
+  callUrl,
+  jobLabel,
+  migrationAnnotation,
+  oneOffJobName,
+} from "./jobs.ts";
+export { calleesOf, jobsBefore, type StartedJob, type StartedServices, startOrder } from "./start-order.ts";
 export {
   clockChangeWarnings,
   nextRuns,

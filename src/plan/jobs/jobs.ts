@@ -6,6 +6,9 @@ import { maxPauseSeconds } from "./job-checks.ts";
 /** Label of a job's pods and Jobs: the job's name. */
 export const jobLabel = "quorum.dev/job";
 
+/** Annotation of the pods of a job with `before`. It is in the template, whose changes do not update a Job that exists. */
+export const migrationAnnotation = "quorum.dev/migration";
+
 export type { ReachedService as CalledService } from "../services/index.ts";
 
 /**

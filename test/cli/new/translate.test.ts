@@ -159,13 +159,14 @@ it.each([
   expect(services).toEqual({ db: { image: name, ...keys, volumes: { db: { mountPath, storageGiB: 10 } } } });
 });
 
-it("a job has the same access as in Compose, and waits longer for the services that it calls", () => {
+it("a job has the same access as in Compose, and a migration is not retried", () => {
   const web = 'web: { image: "x/shop", depends_on: { migrate: { condition: service_completed_successfully } } }';
   const { jobs } = translateText(`services:\n  migrate: { image: "x/shop" }\n  ${web}\n`);
   const waiting = translateText(
     `services:\n  migrate: { image: "x/shop", depends_on: [db] }\n  db: { image: "redis:8" }\n  ${web}\n`,
   );
-  expect(waiting.jobs).toMatchObject({ migrate: { calls: ["db"], backoffLimit: 6 } });
+  expect(waiting.jobs).toMatchObject({ migrate: { calls: ["db"], before: ["web"] } });
+  expect(waiting.jobs).not.toHaveProperty("migrate.backoffLimit");
   expect(jobs).toEqual({
     migrate: {
       image: "x/shop:latest",

@@ -57,7 +57,6 @@ config:
       secrets: { generated: { DB_PASSWORD: db/password } }
       writable: [/]
       before: [web]
-      backoffLimit: 6
       resources: { memoryLimitMiB: 4096, memoryMiB: 128 }
       calls: [db, cache]
       outbound:
