@@ -1,119 +1,163 @@
-import { expect, test } from "vitest";
-import { parseConfig } from "../../src/config/parse.ts";
-import { planWaves } from "../../src/engine/runtime/waves.ts";
-import { layerOf } from "../../src/plan/delivery/layout.ts";
-import { syncWaves } from "../../src/plan/delivery/sync-waves.ts";
-import { previewShop, shopSections } from "../support/shop-stack.ts";
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { collectObjects } from "../../src/engine/runtime/collect-objects.ts";
+import { valueAt } from "../../src/plan/util/index.ts";
+import { record } from "../support/recorder.ts";
 
-const image = "registry.example.com/shop:1.0.0";
-const db = { image: "registry.example.com/db:1.0.0", port: 5432, protocol: "tcp" };
-const web = { image, port: 8000, calls: ["db"], config: { "app.conf": "1" } };
-const worker = { like: "web", command: ["work"] };
-const migrate = { like: "web", command: ["migrate"], before: ["web"] };
-const billing = { like: "web", command: ["bill"], schedule: "@daily" };
-
-const sections = (services: object = {}, jobs: object = {}, edition = 4) => ({
-  edition,
-  monitoring: { prometheus: { enabled: false } },
-  services: { db, web, worker, ...services },
-  jobs: { migrate, billing, ...jobs },
+const cluster = vi.hoisted(() => ({ objects: [] as object[] }));
+vi.mock("../../src/program/cluster/cluster-reads.ts", () => ({
+  withCluster: (_cluster: unknown, use: (kubectl: object) => unknown) => use({ path: "kubectl", args: [] }),
+  readObject: () => Promise.resolve(undefined),
+  readAll: (_kubectl: object, kinds: string) => Promise.resolve(kinds === "jobs,deployments" ? cluster.objects : []),
+}));
+vi.mock("../../src/program/existing-mesh.ts", () => ({ checkExistingMesh: () => Promise.resolve() }));
+// Modules cached by an earlier test file would query another cluster.
+vi.resetModules();
+afterEach(() => {
+  cluster.objects = [];
+  vi.restoreAllMocks();
 });
 
-/** A preview, and where `up` applies an object, by its kind and its label `app`: before, with or after the migration. */
-async function preview(...args: Parameters<typeof sections>) {
-  const shop = await previewShop(sections(...args));
-  const find = (kind: string, app: string) => {
-    const found = shop.objects.find(({ object }) => object.kind === kind && object.metadata.labels?.["app"] === app);
-    if (found === undefined) throw new Error(`${app} has no ${kind}`);
-    return found;
-  };
-  const waveOf = (kind: string, app: string) =>
-    planWaves(shop.objects).findIndex(({ objects }) => objects.includes(find(kind, app)));
-  const isHeldBack = (kind: string, app: string) => waveOf(kind, app) > waveOf("Job", "migrate");
-  return { ...shop, isHeldBack, job: find("Job", "migrate").object };
+const tagged = (tag: string) => `ghcr.io/example/api:${tag}`;
+const [first, second, third] = [tagged("1.9.0"), tagged("1.10.0"), tagged("2.0.0")];
+const migrate = { like: "api", command: ["./migrate"], before: ["api"] };
+const canary = (to: string, at = 0) => ({ to, steps: [10, 100], at, judged: false });
+let runs = 0;
+
+/** Runs the program as `up` does, and leaves its objects in the cluster for the next run. */
+async function up(api: object, job: object = migrate, others: object = {}) {
+  const warn = vi.spyOn(console, "warn").mockClear().mockReturnValue();
+  const digest = (digit: string) => ({ context: "app", digest: `sha256:${digit.repeat(64)}` });
+  const recording = await record(() => import(/* @vite-ignore */ `../../index.ts?migrations=${++runs}`), {
+    stack: "dev",
+    config: {
+      edition: 4,
+      controlPlane: { mode: "existing", context: "none" },
+      images: { registry: "registry.example.com", digests: "allowed", builds: { app: digest("1"), next: digest("2") } },
+      monitoring: { prometheus: { enabled: false } },
+      mesh: { mode: "existing" },
+      services: { api: { image: first, port: 8080, ...api }, ...others },
+      jobs: { task: job },
+    },
+  });
+  const objects = collectObjects(recording.resources, "dev").map(({ object }) => object);
+  cluster.objects = objects;
+  const made = objects.find(({ kind, metadata }) => kind.endsWith("Job") && metadata.name.startsWith("task"));
+  const run = made?.kind === "CronJob" ? valueAt(made, ["spec", "jobTemplate"]) : made;
+  const { containers } = valueAt(run, ["spec", "template", "spec"]) as { containers: { image: string; env: [] }[] };
+  const warnings = warn.mock.calls.map(String).filter((line) => line.includes("quorum:jobs.task"));
+  return { recording, name: made?.metadata.name, image: containers[0]?.image, env: containers[0]?.env, warnings };
 }
 
-test("a migration holds back the services and jobs that are like its service, with their files", async () => {
-  const { isHeldBack, warnings } = await preview(
-    {},
-    { seed: { like: "web", command: ["seed"] }, other: { image, schedule: "@daily" } },
+describe("a job that runs before a service with versions", () => {
+  it("runs once for a new version, from the canary's first commit until that version is the service", async () => {
+    const old = await up({ versions: { v1: {} } });
+    const v2 = { image: second, env: { FEATURE: "on" } };
+    const versions = { v1: { weight: 100 }, v2 };
+    const added = await up({ versions, canary: canary("v2") });
+    expect(added).toMatchObject({ image: second, env: [{ name: "FEATURE", value: "on" }], warnings: [] });
+    expect(added.name).not.toBe(old.name);
+    const { recording } = added;
+    expect(recording.get("api-v2-deployment").dependencies).toContain(recording.get("task-job").urn);
+    for (const api of [
+      { versions, canary: canary("v2", 2) },
+      // The canary is aborted, but its version stays.
+      { versions },
+      { versions: { v1: { weight: 0 }, v2: { ...v2, weight: 100 } } },
+      { versions: { v2 } },
+      v2,
+    ])
+      expect(await up(api)).toMatchObject({ name: added.name, warnings: [] });
+  });
+
+  it.each([
+    ["a canary with a tag without order", { v1: { weight: 100 }, a: { image: tagged("f00d") } }, "a", tagged("f00d")],
+    ["a canary with a built image", { v1: { weight: 100 }, v2: { image: "next" } }, "v2", "2".repeat(64)],
+    ["a canary with the service's image", { old: { weight: 100, image: "app" }, new: {} }, "new", first],
+    ["the highest of several tags", { a: { image: third }, b: { image: second }, c: { weight: 100 } }, "", third],
+    ["a pinned tag", { a: { image: `${second}@sha256:${"3".repeat(64)}` }, b: { weight: 100 } }, "", second],
+  ])("follows %s", async (_, versions, to, image) => {
+    const job = await up({ versions, ...(to !== "" && { canary: canary(to) }) });
+    expect(job.image).toContain(image);
+    expect(job.warnings).toEqual([]);
+  });
+
+  it("follows a version that differs only in its environment", async () => {
+    const versions = (name: string) => ({ v1: { weight: 100 }, [name]: { env: ["SCHEMA=new"] } });
+    const expected = { env: [{ name: "SCHEMA", value: "new" }], warnings: [] };
+    expect(await up({ versions: versions("green"), canary: canary("green") })).toMatchObject(expected);
+    expect(await up({ versions: versions("v2") })).toMatchObject(expected);
+    expect((await up({ versions: versions("green") })).warnings).toEqual([
+      expect.stringContaining("set quorum:jobs.task.env.SCHEMA as in the newest version"),
+    ]);
+    expect(await up({ versions: versions("green") }, { ...migrate, env: { SCHEMA: "new" } })).toMatchObject(expected);
+  });
+
+  it.each([
+    ["app", "next"],
+    [tagged("9000001"), tagged("1000002")],
+    [third, "ghcr.io/example/rewrite:1.0.0"],
+  ])("asks for its image if nothing orders %s and %s", async (blue, green) => {
+    const api = { versions: { blue: { image: blue, weight: 90 }, green: { image: green, weight: 10 } } };
+    expect((await up(api)).warnings).toEqual([
+      expect.stringContaining(
+        'quorum:jobs.task.like is "api", but neither a canary nor the tags of the images say which of blue and green is the newest version, so the job runs as blue; set quorum:jobs.task.image as in the newest version',
+      ),
+    ]);
+    expect((await up(api, { ...migrate, image: green })).warnings).toEqual([]);
+  });
+
+  it("does not go back to the image of a canary with a lower tag, unless it is set", async () => {
+    const api = { versions: { v2: { image: second, weight: 100 }, back: {} }, canary: canary("back") };
+    const warnings = [expect.stringContaining(`set quorum:jobs.task.image to ${first}`)];
+    expect(await up(api)).toMatchObject({ image: second, warnings });
+    expect(await up(api, { ...migrate, image: first })).toMatchObject({ image: first, warnings: [] });
+  });
+
+  const released = { versions: { v1: { weight: 100 }, v2: { image: second } }, canary: canary("v2") };
+
+  it("keeps its own image, with a warning if that is of an older version", async () => {
+    const image = "ghcr.io/example/migrator:1.0.0";
+    expect(await up(released, { ...migrate, image })).toMatchObject({ image, warnings: [] });
+    const warnings = [expect.stringContaining(`newest version of api has ${second}, and would start without`)];
+    expect(await up(released, { ...migrate, image: first })).toMatchObject({ image: first, warnings });
+    const worker = { worker: { like: "api" } };
+    expect(await up(released, { ...migrate, before: ["worker"] }, worker)).toMatchObject({ image: second });
+    const other = { worker: { image: first } };
+    expect(await up(released, { ...migrate, like: "worker" }, other)).toMatchObject({ image: first, warnings });
+  });
+
+  it.each([{ versions: { v1: {} } }, {}])(
+    "warns before the old image runs against the newer schema (%j)",
+    async (api) => {
+      await up(released);
+      expect((await up(api)).warnings).toEqual([
+        expect.stringContaining(
+          `last ran with ${second}, whose version is removed, and now runs with the older ${first}`,
+        ),
+      ]);
+      expect((await up(api)).warnings).toEqual([]);
+      await up(released);
+      expect((await up(api, { ...migrate, image: second })).warnings).toEqual([]);
+      expect((await up({ ...api, image: third })).warnings).toEqual([]);
+    },
   );
-  const held = [
-    "Deployment web",
-    "Deployment worker",
-    "ConfigMap worker",
-    "CronJob billing",
-    "ConfigMap billing",
-    "Job seed",
-  ];
-  const all = [...held, "Deployment db", "CronJob other"];
-  expect(all.filter((each) => isHeldBack(...(each.split(" ") as [string, string])))).toEqual(held);
-  expect(warnings).not.toContain("migrate");
 });
 
-test("a relative that the migration calls itself starts first; an inherited call does not keep it from waiting", async () => {
-  const api = { like: "web", port: 8001, calls: ["db"] };
-  const own = await preview({ api }, { migrate: { ...migrate, calls: ["api"] } });
-  const inherited = await preview({ api, web: { ...web, calls: ["db", "api"] } });
-  expect([own.isHeldBack("Deployment", "api"), inherited.isHeldBack("Deployment", "api")]).toEqual([false, true]);
-  expect(own.warnings + inherited.warnings).not.toContain("migrate");
-});
+describe("other jobs like a service with versions", () => {
+  const nightly = { like: "api", schedule: "@daily" };
+  const promoted = { versions: { v2: { image: second } } };
 
-test("a relative that the migration needs indirectly is a warning, and no cycle", async () => {
-  const { isHeldBack, warnings } = await preview({ db: { ...db, after: ["worker"] } });
-  expect([isHeldBack("Deployment", "worker"), isHeldBack("Deployment", "web")]).toEqual([false, true]);
-  expect(warnings).toContain("worker gets its new code before the job migrate has run");
-});
+  it.each([
+    [{ versions: { v1: { weight: 100 }, v2: { image: second } }, canary: canary("v2") }, first],
+    [{ image: second, versions: { v1: { image: first, weight: 100 }, v2: {} }, canary: canary("v2") }, first],
+    [promoted, second],
+  ])("a scheduled job runs an image that serves requests (%j)", async (api, image) => {
+    expect(await up(api, nightly)).toMatchObject({ image, warnings: [] });
+  });
 
-test("the account and the claim that a migration shares with its service do not wait for it", async () => {
-  const shared = {
-    serviceAccount: { annotations: { role: "a" } },
-    volumes: { media: { mountPath: "/media", storageGiB: 1 } },
-  };
-  const { isHeldBack } = await preview({ web: { ...web, ...shared } });
-  expect(["ServiceAccount", "PersistentVolumeClaim", "Deployment"].map((kind) => isHeldBack(kind, "web"))).toEqual([
-    false,
-    false,
-    true,
-  ]);
-});
-
-test.each([
-  ["its service's memory, and no deadline", {}, "1Gi", false],
-  ["the memory of the service that waits", { like: undefined, image }, "1Gi", false],
-  ["its own limits", { resources: { memoryLimitMiB: 200 }, activeDeadlineSeconds: 900 }, "200Mi", true],
-])("a migration has %s", async (_title, own, memory, hasDeadline) => {
-  const { job } = await preview({}, { migrate: { ...migrate, ...own } });
-  expect(job).toHaveProperty("spec.template.spec.containers.0.resources.limits.memory", memory);
-  expect(JSON.stringify(job).includes("activeDeadlineSeconds")).toBe(hasDeadline);
-});
-
-test("edition 3 keeps its order and its limits, and names them", async () => {
-  const { isHeldBack, job, warnings } = await preview({}, {}, 3);
-  expect([isHeldBack("Deployment", "worker"), isHeldBack("CronJob", "billing")]).toEqual([false, false]);
-  expect(job).toHaveProperty("spec.activeDeadlineSeconds", 600);
-  expect(warnings).toContain("quorum:jobs.migrate.before does not hold back worker and billing");
-  expect(warnings).toContain("migrate is killed above 128 MiB, where its service has 1024, or after 600 s");
-});
-
-test("sync waves have the order of up, and no wave has an object that needs a later one to become healthy", async () => {
-  const volumes = { media: { mountPath: "/media", storageGiB: 1 } };
-  const front = { image, port: 80, calls: ["web"], autoscale: { minReplicas: 1, maxReplicas: 2 } };
-  const given = sections({ web: { ...web, volumes }, front });
-  const config = parseConfig(shopSections(given));
-  const { objects } = await previewShop(given);
-  const all = objects.map((desired) => ({
-    desired,
-    object: desired.object,
-    layer: layerOf(desired.object, [config.namespaces.apps]),
-  }));
-  const waves = [...syncWaves(all, config)].map(([{ kind, metadata }, wave]) => [
-    `${kind} ${metadata.name.replace(/-[0-9a-f]{10}$/, "")}`,
-    wave,
-  ]);
-  expect(Object.fromEntries(waves)).toMatchObject({
-    ...{ "Deployment db": 0, "Service db": 0, "Service web": 0, "ServiceAccount migrate": 0, "Job migrate": 1 },
-    ...{ "Deployment web": 2, "Deployment worker": 2, "CronJob billing": 2, "ConfigMap web-config": 2 },
-    ...{ "PersistentVolumeClaim web-media": 2, "Deployment front": 2, "HorizontalPodAutoscaler front": 2 },
+  it("a job that runs once is not repeated for a version, and a warning says so", async () => {
+    const { name } = await up({}, { like: "api" });
+    const warnings = [expect.stringContaining(`so it runs ${first}, but the requests go to v2 with ${second}`)];
+    expect(await up(promoted, { like: "api" })).toMatchObject({ name, warnings });
   });
 });
