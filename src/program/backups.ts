@@ -4,7 +4,6 @@ import type { Workload } from "../../components/workload/workload.ts";
 import { backedUpSecrets, scratchClassOf, secretStoreName, type VolumeBackupPlan } from "../plan/platform/index.ts";
 import { backupNotes, stackBackups } from "../plan/workloads/index.ts";
 import type { StackContext } from "./context.ts";
-import { secretKeys } from "./load-config.ts";
 import type { Platform } from "./platform.ts";
 
 /** Creates the backups of each namespace, as a claim can only be mounted in its own. */
@@ -18,7 +17,6 @@ export function createBackups(
   const { warnings, hints } = backupNotes(config);
   for (const warning of warnings) void pulumi.log.warn(warning);
   for (const hint of hints) void pulumi.log.info(hint);
-  const hasAppSecrets = secretKeys().some((key) => /:(services|jobs)$/.test(key));
   const byNamespace = Map.groupBy(
     stackBackups(config),
     ({ namespace, place }) => namespace ?? config.namespaces[place],
@@ -39,7 +37,7 @@ export function createBackups(
         storageClassName: platform.storageClassName,
         servers: Object.fromEntries(servers.map(([name, { podSpec }]) => [name, podSpec])),
         generatedSecrets: namespace === undefined ? backedUpSecrets(config.security.generatedSecrets) : [],
-        secretStore: namespace === undefined && hasAppSecrets ? secretStoreName(stack) : undefined,
+        secretStore: namespace === undefined ? secretStoreName(stack) : undefined,
         drill: { ...settings.drill, className: settings.drill.className ?? scratchClassOf(config) },
       },
       { provider },
