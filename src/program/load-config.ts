@@ -90,6 +90,9 @@ export function encryptedValues(): string[] {
   return stored.secretSections.flatMap((section) => encryptedStrings(stored, section) ?? []).map(({ text }) => text);
 }
 
+/** The keys of the running stack whose values contain a secret. */
+export const secretKeys = (): string[] => Object.keys(pulumi.runtime.allConfig()).filter(isConfigSecret);
+
 /** Replaces the values of the running stack; those that were secret stay so. */
 export function overwriteConfig(values: Record<string, string>): void {
   pulumi.runtime.setAllConfig(values, Object.keys(values).filter(isConfigSecret));
