@@ -49,7 +49,9 @@ async function rollBack(failed: readonly KubeObject[], settings: RollbackSetting
     const goodState = await lastGood(workload, settings);
     const refusal = typeof goodState === "string" ? goodState : downgradeOf(workload, goodState);
     if (refusal !== undefined || typeof goodState === "string") {
-      if (failed.includes(workload)) lines.push(`${nameOf(workload)} is not rolled back: ${refusal}`);
+      // By default, a workload with nothing to return to needs no line.
+      const isNews = typeof goodState !== "string" || !followsRelease(workload);
+      if (failed.includes(workload) && isNews) lines.push(`${nameOf(workload)} is not rolled back: ${refusal}`);
       continue;
     }
     const revision = `its last working revision (image ${imagesOf(goodState.template).replaceAll(/(@sha256:\w{12})\w+/g, "$1")})`;
