@@ -16,10 +16,14 @@ interface Watched {
   readonly oldRevision: string;
   /** Since when its new pods have answered with 5xx. */
   failingSince?: number;
+  /** Since when its new pods have not answered. */
+  silentSince?: number;
 }
 
 /** An error of one moment is no reason to undo a release, but visitors see these for as long. */
 const failingSeconds = 4;
+/** A server such as gunicorn opens its port before it loads the app, which may take long, or crash. */
+const silentSeconds = 60;
 const shownLines = 15;
 
 /** Compares the answers of new pods with those of the old ones, as a pod without a health check is ready once its port is open. */
@@ -66,7 +70,7 @@ export class AnswerWatch {
   /**
    * Asks the new pods of these objects, until one has answered without 5xx.
    *
-   * @returns the workloads whose new pods have only answered with 5xx so far; with a `failure` once that has lasted
+   * @returns the workloads whose new pods have given no answer but 5xx so far; with a `failure` once that has lasted
    */
   async observe(live: readonly KubeObject[]): Promise<{ object: KubeObject; reason: string; failure?: string }[]> {
     const due = live.flatMap((object) => {
@@ -77,12 +81,16 @@ export class AnswerWatch {
     const results = due.map(async ({ object, watched }) => {
       const { visitor, workload, oldRevision } = watched;
       const pod = pods.find((item) => selects(workload, item) && revisionOf(item) !== oldRevision);
-      if (pod === undefined) return [];
-      const status = (await this.#ask(pod, visitor)) ?? 0;
-      const reason = `answers ${status}`;
-      const isFailing = status >= 500;
-      watched.failingSince ??= performance.now();
-      if (isFailing && performance.now() - watched.failingSince < failingSeconds * 1000) return [{ object, reason }];
+      // A pod that has crashed is no longer ready, while its workload may still count it.
+      if (pod === undefined) return watched.silentSince === undefined ? [] : [{ object, reason: "does not answer" }];
+      const status = await this.#ask(pod, visitor);
+      const reason = status === undefined ? "does not answer" : `answers ${status}`;
+      const isFailing = status === undefined || status >= 500;
+      const [since, seconds] =
+        status === undefined
+          ? [(watched.silentSince ??= performance.now()), silentSeconds]
+          : [(watched.failingSince ??= performance.now()), failingSeconds];
+      if (isFailing && performance.now() - since < seconds * 1000) return [{ object, reason }];
       this.#watched.delete(keyOf(identityOf(object)));
       if (!isFailing) return [];
       const failure = await this.#describe(watched, pod, status);
@@ -107,7 +115,7 @@ export class AnswerWatch {
     return new Evidence(this.#kubectl).probeAnswer(pod, request.port, request);
   }
 
-  async #describe({ visitor, workload, status: before }: Watched, pod: KubeObject, status: number): Promise<string> {
+  async #describe({ visitor, workload, status: before }: Watched, pod: KubeObject, status?: number): Promise<string> {
     const { service, request } = visitor;
     const [mask, log] = await Promise.all([
       logMask(this.#kubectl, pod),
@@ -116,8 +124,10 @@ export class AnswerWatch {
     const lines = (mask?.(log) ?? "")
       .split("\n")
       .filter((line, index, all) => line.trim() !== "" && line !== all[index - 1]);
+    const answers =
+      status === undefined ? `do not answer GET ${request.path}` : `answer GET ${request.path} only with ${status}`;
     return [
-      `the new pods of ${workload.metadata.name} answer GET ${request.path} only with ${status}, where the old ones answered ${before}; fix the app. If it only needs time to start, set quorum:services.${service}.probes to a path that fails until then`,
+      `the new pods of ${workload.metadata.name} ${answers}, where the old ones answered ${before}; fix the app. If it only needs time to start, set quorum:services.${service}.probes to a path that fails until then`,
       ...lines.slice(-shownLines).map((line) => `    ${line}`),
     ].join("\n");
   }

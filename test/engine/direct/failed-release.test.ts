@@ -15,7 +15,7 @@ import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { desired, object } from "../../support/engine-objects.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 
-/** A Deployment whose pods answer with the status in their image's tag. */
+/** A Deployment whose pods answer with the status in their image's tag, or with `none` reset the connection. */
 function deployment(app: string, image: string, rollback = "release"): KubeObject {
   const volumes = [{ name: "data", persistentVolumeClaim: { claimName: `${app}-data` } }];
   const containers = [{ name: app, image, volumeMounts: [{ name: "data", mountPath: "/var/lib/postgresql" }] }];
@@ -47,13 +47,15 @@ async function release(before: readonly KubeObject[], after: readonly KubeObject
   cluster.onWrite = ({ objects }) => objects.filter(({ kind }) => kind === "Deployment").forEach(roll);
   const running = () => [...cluster.objects.values()].filter(({ kind }) => kind === "Deployment").map(imageOf);
 
-  // Each request takes five seconds of the engine's clock.
+  // Each request takes twenty seconds of the engine's clock.
   const now = performance.now.bind(performance);
   let skipped = 0;
   const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + skipped);
   const server = createServer((_, response) => {
-    skipped += 5000;
-    response.writeHead(Number(running()[0]?.split(":")[1])).end();
+    skipped += 20_000;
+    const status = running()[0]?.split(":")[1];
+    if (status === "none") response.destroy();
+    else response.writeHead(Number(status)).end();
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void (server.close(), clock.mockRestore()));
@@ -93,7 +95,14 @@ test("a release that only answers 500 fails with the app's log, and all of it bu
   expect(running).toEqual(["shop:200", "shop:200", "postgres:18.2"]);
 });
 
+test("a release whose port is open, but which never answers, fails and is rolled back", async () => {
+  const { end, running } = await release([deployment("web", "shop:200")], [deployment("web", "shop:none")]);
+  expect(end).toMatch(/^the new pods of web do not answer GET \/, where the old ones answered 200;.*\n {4}KeyError/);
+  expect(running).toEqual(["shop:200"]);
+});
+
 test.each([
+  ["shop:none", "shop:500"],
   ["shop:200", "shop:404"],
   ["shop:503", "shop:500"],
 ])("%s can be replaced by %s", async (from, to) => {
