@@ -15,6 +15,7 @@ import { jobName, jobSchema } from "./schema/jobs.ts";
 import { serviceName, serviceSchema } from "./schema/services.ts";
 import { withSharedClaims } from "./shared-claims.ts";
 import { resolveAliases } from "./aliases.ts";
+import { variableWarnings } from "./variable-warnings.ts";
 import { withoutCommonKeys } from "./version-keys.ts";
 
 /** Parses a value with its schema; problems are recorded, and the result is then undefined. */
@@ -93,7 +94,9 @@ export function readApplications(
     ),
     jobs: mapValues(jobs, (item, name) => withAccount("jobs", name, withOwnRetries(name, completeJob(item)))),
   };
-  const ordered = withMigrations(completed, { services: mapOf(given), jobs: mapOf(givenJobs) }, defaults);
+  const asGiven = { services: mapOf(given), jobs: mapOf(givenJobs) };
+  warn(variableWarnings(completed, asGiven, isSecret));
+  const ordered = withMigrations(completed, asGiven, defaults);
   warn(ordered.warnings);
   const { problems, warnings, ...workloads } = withSharedClaims(ordered, known, defaults);
   note(problems);
