@@ -10,6 +10,7 @@ import { NotCompiledError } from "../local/toolchain/index.ts";
 import { etcdJobsOf } from "../plan/control-plane/etcd-jobs/index.ts";
 import { requiredImages } from "../plan/features/index.ts";
 import { accessHints, withBalancedUrls } from "./access-hints.ts";
+import { reportingKilledPods } from "./app/killed-pods.ts";
 import { migrationsOf, withJobLogs } from "./app/migration-logs.ts";
 import { waitForCertificates } from "./certificates.ts";
 import { formatExisting, reportExisting } from "./control-plane/existing-report.ts";
@@ -114,9 +115,8 @@ export async function apply(
         ...options,
       }),
     );
-  const { outputs, summary } = await withJobLogs(run, migrationsOf(run.stack.config()), () =>
-    openDevEngine === undefined ? recordRelease(run, up) : up(),
-  );
+  const deploy = () => (openDevEngine === undefined ? reportingKilledPods(run, () => recordRelease(run, up)) : up());
+  const { outputs, summary } = await withJobLogs(run, migrationsOf(run.stack.config()), deploy);
   return { ...run, outputs, summary };
 }
 
