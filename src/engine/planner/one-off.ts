@@ -6,7 +6,7 @@ import { identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
 import { hasSucceeded } from "../kubernetes/readiness.ts";
 import type { Wave } from "../runtime/waves.ts";
 import { type LiveSpec, specOf, templateOf, withTemplate } from "../kubernetes/live-fields.ts";
-import { mapOf, valueAt, withoutKeys } from "../../plan/util/index.ts";
+import { listOf, mapOf, valueAt, withoutKeys } from "../../plan/util/index.ts";
 import { appliedFields } from "../inventory/adopt.ts";
 
 /** Whether an object is a Job that is deleted after it finishes, so that its absence does not mean that it never ran. */
@@ -33,6 +33,23 @@ export function withoutGeneratedLabels(live: KubeObject): KubeObject {
     ...template,
     metadata: { ...template.metadata, labels: withoutKeys(labels, ...generated) },
   });
+}
+
+const labelFields = ["fieldsV1", "f:spec", "f:template", "f:metadata", "f:labels"];
+const managersOf = (job: KubeObject): readonly unknown[] => listOf(job.metadata["managedFields"]);
+const generatedFields = (manager: unknown): string[] =>
+  Object.keys(mapOf(valueAt(manager, labelFields))).filter((field) => generatedLabel.test(field.slice("f:".length)));
+
+/** Whether a field manager has a Job's generated labels. Its next apply without them would remove them, which is refused. */
+export const managesGeneratedLabels = (job: KubeObject): boolean =>
+  job.kind === "Job" && managersOf(job).some((manager) => generatedFields(manager).length > 0);
+
+/** A live Job whose generated labels have no field manager. */
+export function withUnmanagedLabels(live: KubeObject): KubeObject {
+  const job = structuredClone(live);
+  for (const manager of managersOf(job))
+    for (const field of generatedFields(manager)) Reflect.deleteProperty(mapOf(valueAt(manager, labelFields)), field);
+  return job;
 }
 
 /** The specification of a live Job without its selector and the labels for it, which belong to this one run. */

@@ -7,6 +7,7 @@ import { withoutKubectlFields } from "../inventory/kubectl-fields.ts";
 import type { Kubectl, KubectlTarget } from "../kubernetes/kubectl.ts";
 import { readGoodStates, rollsBack } from "../kubernetes/last-good.ts";
 import { annotationsOf, servingKinds } from "../kubernetes/live-fields.ts";
+import { managesGeneratedLabels, withUnmanagedLabels } from "../planner/one-off.ts";
 import { kubectlFieldsLines } from "../planner/report.ts";
 import { deleteUnstarted } from "../planner/unstarted-migrations.ts";
 import { AnswerWatch } from "../rollout/answers.ts";
@@ -68,6 +69,11 @@ export async function supervise(
   const before = await readGoodStates(kubectl, changes.flatMap(({ live }) => live ?? []).filter(rollsBack));
   const answers = await AnswerWatch.start({ ...session, kubectl }, changes);
   const read = () => findWorkloads(cluster, objects, [{ apiVersion: "batch/v1", kind: "Job" }]);
+  // An update by release 0.2.1 has applied these labels, which the program does not have.
+  if (objects.some(({ object }) => object.kind === "Job")) {
+    const jobs = await kubectl.get((await read()).filter(({ kind }) => kind === "Job").map(identityOf));
+    await replaceAll(kubectl, jobs, { transfer: withUnmanagedLabels, isLeft: managesGeneratedLabels });
+  }
   const { result, lines: causes } = await diagnoseDuring(write, read, { ...session, kubectl });
   // Pulumi's provider neither shows nor removes the fields that kubectl added.
   for (const { object, kubectlFields } of changes)
