@@ -11,7 +11,7 @@ interface Workloads {
 
 /** A variable's value, or a word of a command. */
 interface Text {
-  readonly key: string;
+  readonly setting: string;
   readonly text: string;
   readonly variable?: string;
 }
@@ -44,7 +44,7 @@ export function variableWarnings(
     Object.entries<Service | Job>(workloads[section]).flatMap(([name, item]) => {
       const texts = textsOf(`quorum:${section}.${name}`, item, mapOf(given[section][name]));
       return texts
-        .filter(({ key }) => !isSecret(key))
+        .filter(({ setting }) => !isSecret(setting))
         .flatMap((text) => [
           ...referenceWarnings(text, item),
           ...loopbackWarnings(text, name, item, workloads.services),
@@ -57,9 +57,9 @@ export function variableWarnings(
 function textsOf(key: string, { env, command = [], args = [] }: Service | Job, own: Mapping): Text[] {
   const variables = Object.entries(env).filter(([variable]) => variable in mapOf(own["env"]));
   return [
-    ...variables.map(([variable, text]) => ({ key: `${key}.env.${variable}`, text, variable })),
+    ...variables.map(([variable, text]) => ({ setting: `${key}.env.${variable}`, text, variable })),
     ...Object.entries({ command, args }).flatMap(([field, words]) =>
-      words.map((text) => ({ key: `${key}.${field}`, text })),
+      words.map((text) => ({ setting: `${key}.${field}`, text })),
     ),
   ];
 }
@@ -84,7 +84,7 @@ function variablesOf(item: Service | Job): string[] {
   ];
 }
 
-/** Whether a shell or the program itself may expand the references in a text. */
+/** Whether a shell or the program itself may expand the references in a value. */
 function isExpanded({ text, variable }: Text, { command = [], args = [] }: Service | Job): boolean {
   const words = [...command, ...args];
   if (variable !== undefined)
@@ -102,7 +102,7 @@ function isExpanded({ text, variable }: Text, { command = [], args = [] }: Servi
 
 function referenceWarnings(given: Text, item: Service | Job): string[] {
   if (isExpanded(given, item)) return [];
-  const { key, text, variable } = given;
+  const { setting, text, variable } = given;
   const known = variablesOf(item);
   const hasSources = item.envFrom.length > 0 || "envFrom" in mapOf(item.container);
   const order = Object.keys(item.env);
@@ -115,7 +115,7 @@ function referenceWarnings(given: Text, item: Service | Job): string[] {
       if (bare !== undefined && !isKnown) return [];
       const shown = bare === undefined ? `\${${name}}` : whole;
       const fix = isKnown || hasSources ? `write $(${name})` : `set ${name} and write $(${name})`;
-      return `${key} has ${shown}, which no shell expands, so the process gets that text; ${fix}, or $${shown} if the text is meant`;
+      return `${setting} has ${shown}, which no shell expands, so the process gets that text; ${fix}, or $${shown} if the text is meant`;
     }
     const result = "so the process gets that text";
     if (hasSources) return [];
@@ -125,17 +125,17 @@ function referenceWarnings(given: Text, item: Service | Job): string[] {
         near === undefined
           ? "set it in env or secrets, as those of the image do not count"
           : `did you mean $(${near})?`;
-      return `${key} has ${whole}, but there is no such variable, ${result}; ${fix}`;
+      return `${setting} has ${whole}, but there is no such variable, ${result}; ${fix}`;
     }
     if (variable === undefined || order.indexOf(name) < order.indexOf(variable)) return [];
     return name === variable
-      ? `${key} has ${whole}, but a variable cannot refer to itself or to the image's, ${result}; write the whole value`
-      : `${key} has ${whole}, but Kubernetes only knows earlier variables, ${result}; write the value, or rename one so that ${name} comes first in the file and in the alphabet`;
+      ? `${setting} has ${whole}, but a variable cannot refer to itself or to the image's, ${result}; write the whole value`
+      : `${setting} has ${whole}, but Kubernetes only knows earlier variables, ${result}; write the value, or rename one so that ${name} comes first in the file and in the alphabet`;
   });
 }
 
 function loopbackWarnings(
-  { key, text, variable = "" }: Text,
+  { setting, text, variable = "" }: Text,
   name: string,
   item: Service | Job,
   services: Workloads["services"],
@@ -163,7 +163,7 @@ function loopbackWarnings(
       owners.find(([, { expose, ingress }]) => (expose ?? ingress) === undefined) ??
       [];
     if (other === undefined) return [];
-    return `${key} has ${host} with port ${port}, which is its own pod, but that is the port of ${other}; write ${other} as the host${isCalled(other) ? "" : ", and add it to calls"}`;
+    return `${setting} has ${host} with port ${port}, which is its own pod, but that is the port of ${other}; write ${other} as the host${isCalled(other) ? "" : ", and add it to calls"}`;
   });
 }
 

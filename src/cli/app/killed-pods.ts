@@ -5,7 +5,7 @@ import { podSpecOf, statusOf } from "../../engine/kubernetes/live-fields.ts";
 import { runLabel } from "../../engine/kubernetes/workload-pods.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { podGraceSeconds } from "../../plan/enums/index.ts";
-import { attempt } from "../../plan/util/index.ts";
+import { attempt, parseJson } from "../../plan/util/index.ts";
 import { repeatDuring } from "../../system/concurrency.ts";
 import { endOf, pause } from "../../system/process.ts";
 import { openStackCluster } from "../open-cluster.ts";
@@ -101,7 +101,7 @@ export async function reportingKilledPods<Result>({ stack, log }: Run, deploy: (
       const child = kubectl.start(["get", "pods", ...selection, "--watch", "--output-watch-events", "-o", "json"]);
       watches.set(namespace, child);
       createInterface({ input: child.stdout }).on("line", (line) =>
-        attempt(() => pods.see(JSON.parse(line) as PodEvent)),
+        attempt(() => pods.see(parseJson(line, "kubectl's output") as PodEvent)),
       );
       void endOf(child)
         .catch(() => undefined)

@@ -58,7 +58,7 @@ test("a migration whose pod does not start is deleted before its successor is cr
   const { cluster, run, name, names } = await interrupted("Pending");
   const put = cluster.put.bind(cluster);
   let most = 0;
-  vi.spyOn(cluster, "put").mockImplementation((...objects) => {
+  vi.spyOn(cluster, "put").mockImplementation((...objects: readonly StoredObject[]) => {
     put(...objects);
     most = Math.max(most, names().length);
   });
