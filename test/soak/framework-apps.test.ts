@@ -2,27 +2,20 @@ import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { readFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { gunzipSync } from "node:zlib";
 import { DatabaseSync } from "node:sqlite";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { debianLayer } from "../../src/local/debian-layer.ts";
 import { gateway } from "../e2e/support/restic-server.ts";
-import { machineAuthorities } from "../../src/local/image-recipes.ts";
-import { archiveOf } from "../../src/local/local-images.ts";
-import { machinePlatform } from "../../src/roots/platform.ts";
 import { registryPort } from "../../src/local/local-registry.ts";
-import { createLayer, type ImageRuntimeSettings, putImage } from "../../src/oci/build-image.ts";
 import { Repository } from "../../src/oci/repository.ts";
-import { inTemporaryDirectory } from "../../src/system/files.ts";
-import { ensureDir } from "../../src/system/paths.ts";
 import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
 import { answerAt, kubectl } from "../e2e/support/quorum.ts";
 import { packageArchive } from "../support/package-archive.ts";
 import { UserRepository } from "../support/user-repository.ts";
+import { putBase, putPython } from "./support/base-images.ts";
 
 /** An app from its framework's generator or documentation. It stores the body of a POST to /notes, and lists the rows at a GET. */
 interface FrameworkApp {
@@ -35,38 +28,6 @@ interface FrameworkApp {
   /** What its developers add. */
   readonly files: Readonly<Record<string, string>>;
 }
-
-/** Pushes an image that behaves like an official one, from Debian's packages and further files. */
-async function putBase(
-  reference: string,
-  packages: readonly string[],
-  { Env = [], ...settings }: ImageRuntimeSettings,
-  files: Readonly<Record<string, string>> = {},
-): Promise<void> {
-  const [name = "", tag = ""] = reference.split(":");
-  await inTemporaryDirectory(join(tmpdir(), "quorum-image-"), async (work) => {
-    const image = ensureDir(join(work, "image"));
-    for (const [path, text] of Object.entries(files)) {
-      ensureDir(dirname(join(image, path)));
-      writeFileSync(join(image, path), text);
-    }
-    await putImage(new Repository(`127.0.0.1:${registryPort}`, `library/${name}`), {
-      layers: [await debianLayer(packages, console.log), await createLayer(archiveOf(image), join(work, "files.gz"))],
-      settings: { ...settings, Env: ["PATH=/usr/local/bin:/usr/sbin:/usr/bin", ...Env] },
-      platform: machinePlatform,
-      tags: [tag],
-    });
-  });
-}
-
-/** pip trusts the same CAs as this machine. */
-const python = () =>
-  putBase(
-    "python:3.11-slim",
-    ["python3-pip", "python-is-python3"],
-    { Cmd: ["python3"], Env: ["PIP_BREAK_SYSTEM_PACKAGES=1", `PIP_CERT=${machineAuthorities}`] },
-    { [machineAuthorities]: readFileSync(machineAuthorities, "utf8") },
-  );
 
 const database = `  db:
     image: postgres:15
@@ -110,7 +71,7 @@ ${database}`,
 const django: FrameworkApp = {
   name: "django",
   port: 9472,
-  base: python,
+  base: putPython,
   generate: `python3 -m pip install --quiet --target ../tools 'Django==5.2.*'
     PYTHONPATH=../tools python3 -m django startproject mysite .
     echo 'from .database import *' >> mysite/settings.py
@@ -250,7 +211,7 @@ const flask = (index: string): FrameworkApp => ({
   name: "flask",
   // The local registry has the port that Compose publishes.
   port: 5001,
-  base: python,
+  base: putPython,
   files: {
     "requirements.txt": "Flask==3.*\ngunicorn==23.*\npsycopg[binary]==3.*\n",
     "app.py": `import os, psycopg

@@ -4,6 +4,6 @@ import { kubectl } from "../../e2e/support/quorum.ts";
 export async function removeRemains(stack: string): Promise<void> {
   await kubectl(["delete", "namespace", stack, `${stack}-monitoring`, "--ignore-not-found"]);
   const names = await kubectl(["get", "configmaps,leases", "--namespace", "quorum-system", "--output", "name"]);
-  const own = names.split("\n").filter((name) => name.includes(`-${stack}--`));
+  const own = names.split("\n").filter((name) => name.includes(`-${stack}--`) || name.endsWith(`-inventory-${stack}`));
   if (own.length > 0) await kubectl(["delete", ...own, "--namespace", "quorum-system"]);
 }
