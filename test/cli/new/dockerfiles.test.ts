@@ -35,10 +35,7 @@ it("Dockerfiles of one directory are named by their files", () => {
     "cron/Dockerfile": "FROM scratch\n",
     "Dockerfile.worker": "FROM scratch\n",
   };
-  const { sections, open } = imported(
-    { ...files, "README.md": "Open http://localhost:3000" },
-    Object.keys(files),
-  );
+  const { sections, open } = imported({ ...files, "README.md": "Open http://localhost:3000" }, Object.keys(files));
   expect(sections["services"]).toMatchObject({
     api: { port: 3000, expose: { port: 3000 } },
     admin: { port: 3000, expose: { port: 3000 } },
