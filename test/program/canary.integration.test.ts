@@ -14,7 +14,7 @@ const versions = { "v0.1": { weight: 100 }, "v0.2": {} };
 const [canary] = analyzedCanaries({ pricing: aService({ versions, canary: aCanary({ at: 2 }) }) });
 
 const series = (version: string, more: string, each: number) => ({
-  series: `istio_requests_total{reporter="destination", destination_service_namespace="apps", destination_service_name="pricing", destination_version="${version}", ${more}}`,
+  series: `istio_requests_total{reporter="destination", destination_workload_namespace="apps", destination_app="pricing", destination_service_name="pricing-${version.replace(".", "-")}", destination_version="${version}", ${more}}`,
   values: `0+${each}x20`,
 });
 const answered = (status: number) => `response_code="200", grpc_response_status="${status}"`;

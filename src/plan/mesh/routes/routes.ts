@@ -85,6 +85,8 @@ export interface RouteTable {
 /** Annotation of a route with a canary: its settings at the time when the route was written. */
 const canaryAnnotation = "quorum.dev/canary";
 
+type RoutedService = TrafficService & { readonly kind?: string | undefined };
+
 const plain: RouteSettings = { api: "istio", matches: [] };
 
 /**
@@ -95,7 +97,7 @@ const plain: RouteSettings = { api: "istio", matches: [] };
  * @param atEdge whether external requests come through a gateway of the mesh
  */
 export function planRoutes(
-  services: Readonly<Record<string, TrafficService>>,
+  services: Readonly<Record<string, RoutedService>>,
   namespace: string,
   atEdge = false,
 ): RouteTable[] {
@@ -108,7 +110,7 @@ export function planRoutes(
 
 function tableOf(
   name: string,
-  service: TrafficService,
+  service: RoutedService,
   { namespace, atEdge }: { readonly namespace: string; readonly atEdge: boolean },
 ): RouteTable {
   const { versions = {}, canary, route = plain } = service;

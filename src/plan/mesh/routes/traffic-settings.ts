@@ -71,10 +71,7 @@ export type CanarySettings = ValueOf<typeof canarySchema>;
 export interface TrafficService
   extends
     ProxiedPorts,
-    Slice<
-      ServiceKeys,
-      "versions?.*.weight?" | "canary?" | "mesh?" | "affinitySeconds?" | "kind?" | "headless?" | "exposedTo?"
-    > {
+    Slice<ServiceKeys, "versions?.*.weight?" | "canary?" | "mesh?" | "affinitySeconds?" | "headless?" | "exposedTo?"> {
   readonly calledFrom?: readonly { readonly namespace: string; readonly mesh?: boolean | undefined }[] | undefined;
   readonly route?: RouteSettings | undefined;
   /** Whether each version has a Service of its own, which routes refer to. @default false */
