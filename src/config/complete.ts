@@ -170,3 +170,9 @@ type Claim = Pick<
   GivenVolume,
   "mountPath" | "storageGiB" | "claimName" | "className" | "accessMode" | "readOnly" | "retain" | "backup"
 >;
+
+/** The completed services and jobs of a stack, by name. */
+export interface Workloads {
+  readonly services: Record<string, Service>;
+  readonly jobs: Record<string, Job>;
+}

@@ -3,13 +3,8 @@ import { calleesOf, migrationAnnotation, startOrder } from "../plan/jobs/index.t
 import type { Mapping } from "../plan/objects/index.ts";
 import { planResources } from "../plan/services/index.ts";
 import { attempt, list, mapOf, mapValues } from "../plan/util/index.ts";
-import type { Job, Service } from "./complete.ts";
+import type { Job, Workloads } from "./complete.ts";
 import type { EditionDefaults } from "./schema/editions.ts";
-
-interface Workloads {
-  readonly services: Record<string, Service>;
-  readonly jobs: Record<string, Job>;
-}
 
 /** The services and jobs as in the stack file. */
 interface Given {

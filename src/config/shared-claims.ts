@@ -1,13 +1,8 @@
 import { databaseOf, knownImage, type KnownImages } from "../plan/images/index.ts";
 import { hasOneUser, sharedClaimOf } from "../plan/services/index.ts";
 import { list, mapValues, oneProblem, type Problem, valueAt } from "../plan/util/index.ts";
-import type { Job, Service } from "./complete.ts";
+import type { Job, Service, Workloads } from "./complete.ts";
 import type { EditionDefaults } from "./schema/editions.ts";
-
-interface Workloads {
-  readonly services: Record<string, Service>;
-  readonly jobs: Record<string, Job>;
-}
 
 /** A claim that only one node can attach. */
 interface NodeClaim {

@@ -2,12 +2,7 @@ import { hostsIn } from "../plan/calls/index.ts";
 import type { Mapping } from "../plan/objects/index.ts";
 import { portsOf, serviceDefaults } from "../plan/services/index.ts";
 import { didYouMean, listOf, mapOf } from "../plan/util/index.ts";
-import type { Job, Service } from "./complete.ts";
-
-interface Workloads {
-  readonly services: Readonly<Record<string, Service>>;
-  readonly jobs: Readonly<Record<string, Job>>;
-}
+import type { Job, Service, Workloads } from "./complete.ts";
 
 /** A variable's value, or a word of a command. */
 interface Text {

@@ -1,4 +1,5 @@
 import { count } from "../../plan/util/index.ts";
+import { deletedOf } from "../inventory/removals.ts";
 import type { ChangePlan } from "./changes.ts";
 import { showChange } from "../runtime/object-diff.ts";
 import type { HostStepResult } from "../hosts/host-step.ts";
@@ -15,7 +16,7 @@ export function countChanges(plan: ChangePlan): Counts {
   return {
     created: of("create"),
     changed: of("update", "adopt"),
-    deleted: plan.removals.filter(({ keptBecause }) => keptBecause === undefined).length,
+    deleted: deletedOf(plan.removals).length,
     unchanged: of("same"),
   };
 }
