@@ -14,7 +14,7 @@ type GivenControlPlane = z.infer<typeof controlPlaneSchema>;
 /** A control plane with the defaults of the stack file's edition, and the recorded network of its cluster. */
 export function completeControlPlane(
   given: GivenControlPlane,
-  { enforcePolicies }: EditionDefaults,
+  { enforcePolicies, kubeProxyCpuMillis }: EditionDefaults,
   cluster: ClusterRecord | undefined,
 ) {
   const policyEnforcer = given.policyEnforcer ?? cluster?.policyEnforcer;
@@ -22,7 +22,12 @@ export function completeControlPlane(
     const { network } = given;
     const brings = enforcePolicies === "always" && network.plugin !== "none" ? true : undefined;
     const complete = { ...network, enforcePolicies: network.enforcePolicies ?? brings };
-    return { ...given, policyEnforcer, network: complete };
+    return {
+      ...given,
+      policyEnforcer,
+      network: complete,
+      ...(kubeProxyCpuMillis !== undefined && { kubeProxyCpuMillis }),
+    };
   }
   return {
     ...given,

@@ -52,6 +52,8 @@ export interface EditionDefaults {
   readonly keepsServing: boolean;
   /** Whether a job with `before` also holds back what is `like` its services, and has their memory and no deadline. */
   readonly protectsMigrations: boolean;
+  /** CPU request of kube-proxy on own hosts. kubeadm gives it none. */
+  readonly kubeProxyCpuMillis: number | undefined;
 }
 
 const first: EditionDefaults = {
@@ -80,6 +82,7 @@ const first: EditionDefaults = {
   sharesClaims: false,
   keepsServing: false,
   protectsMigrations: false,
+  kubeProxyCpuMillis: undefined,
 };
 const second: EditionDefaults = {
   ...first,
@@ -114,6 +117,7 @@ const fourth: EditionDefaults = {
   sharesClaims: true,
   keepsServing: true,
   protectsMigrations: true,
+  kubeProxyCpuMillis: 50,
 };
 
 /** An edition never changes once it is released: a new default needs a new edition. docs/upgrading.md lists them. */

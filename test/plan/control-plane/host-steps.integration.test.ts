@@ -248,6 +248,23 @@ describe("on a host", () => {
       expect(calls.filter((call) => call.startsWith("kubeadm init phase addon coredns"))).toHaveLength(added);
     });
 
+    it.each([
+      ["gives kube-proxy its CPU request", 50, "kube-proxy", 1],
+      ["keeps the request that kube-proxy has", 50, "kube-proxy200m", 0],
+      ["accepts a cluster without kube-proxy", 50, "", 0],
+      ["leaves kube-proxy alone without the setting", undefined, "kube-proxy", 0],
+    ])("%s, in a new cluster and in one that runs", (_, kubeProxyCpuMillis, found, times) => {
+      const context = contextOf({ ...one.settings, kubeProxyCpuMillis });
+      host.program("kubectl", `case "$*" in *"get daemonset kube-proxy"*) printf %s '${found}' ;; esac`);
+      for (const script of [initScript(context), changeScript(context)]) {
+        host.run(script);
+        expect(host.calls("kubectl -n kube-system set")).toEqual(
+          Array(times).fill("kubectl -n kube-system set resources daemonset kube-proxy --requests=cpu=50m"),
+        );
+        host.write("var/lib/kubelet/config.yaml", "");
+      }
+    });
+
     it("generates certificates atomically, and keeps a user-provided CA", () => {
       host.write("etc/kubernetes/pki/ca.crt", "given");
       host.write("etc/kubernetes/pki/ca.key", "given");

@@ -64,6 +64,7 @@ export function initScript(context: StepContext): string {
     `kubeadm init --config ${config} --skip-phases=show-join-command $resumed >&2 || fail "kubeadm init failed on ${first.name} (${first.address}); its output is above, and the next run continues from here"`,
     ...balancerAfterInitLines(plan),
     ...(hasOwnDns ? [missingDnsLine(config)] : []),
+    ...proxyRequestLines(settings),
     ...etcdStepLines(context, first, "yes", "last"),
     ...secondSetLines(plan, first),
     ...apiEndpointLines(plan, first),
@@ -168,6 +169,18 @@ function missingDnsLine(config: string): string {
   return `found=$(${service}); [ -n "$found" ] || kubeadm init phase addon coredns --config ${config} >&2`;
 }
 
+/**
+ * Without a request, kube-proxy gets almost no CPU on a busy node, and sends connections to pods that have stopped. kubeadm has no setting
+ * for it, and removes it whenever it writes the DaemonSet.
+ */
+function proxyRequestLines({ kubeProxyCpuMillis }: KubeadmSettings): string[] {
+  if (kubeProxyCpuMillis === undefined) return [];
+  return [
+    `found=$(kubectl -n kube-system get daemonset kube-proxy --ignore-not-found -o jsonpath='{.metadata.name}{.spec..requests.cpu}')`,
+    `[ "$found" != kube-proxy ] || kubectl -n kube-system set resources daemonset kube-proxy --requests=cpu=${kubeProxyCpuMillis}m >&2`,
+  ];
+}
+
 function changeLines(context: StepContext, config: string): string {
   const { settings, plan } = context;
   const { name, address } = plan.first;
@@ -195,6 +208,7 @@ function changeLines(context: StepContext, config: string): string {
       `cp ${config} ${hostDirectory}/init.applied`,
     ].map((line) => indent(line)),
     `fi`,
+    ...proxyRequestLines(settings),
     // kubeadm's file does not contain this host's own settings.
     kubeletScript(settings, plan.first),
     `exit 0`,
