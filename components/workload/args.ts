@@ -181,6 +181,13 @@ export interface WorkloadArgs {
   readonly firstVersions?: readonly string[] | undefined;
   /** Seconds after which the pods' mesh proxy closes an idle connection. @default 3600 */
   readonly proxyIdleSeconds?: number | undefined;
+  /**
+   * Whether the new pods of a rolling Deployment are on trial if their probes only open a connection: each gets requests after five seconds
+   * at the earliest, and replaces an old pod after ten more.
+   *
+   * @default false
+   */
+  readonly trial?: boolean;
   /** Whether its pods have a mesh proxy, which autoscaling must ignore. @default false */
   readonly besideProxy?: boolean;
   /** Whether an HTTPRoute routes to it: the Gateway API expects HTTP/2 as the protocol of gRPC, a mesh expects grpc. @default false */

@@ -5,6 +5,7 @@ import {
   serviceDefaults,
   minReadySeconds,
   podSelector,
+  trialSeconds,
   versionedName,
   type WorkloadPlan,
 } from "../../src/plan/services/index.ts";
@@ -24,11 +25,13 @@ export interface ControllerParts {
   readonly template: k8s.types.input.core.v1.PodTemplateSpec;
   /** Whether a probe decides when the service's container is ready. */
   readonly isProbed: boolean;
+  /** Whether an old pod stays until `up` has checked the answers of the new one. @default false */
+  readonly isOnTrial?: boolean;
 }
 
 /** Creates the workload. A rollout stops at the first pod that does not become ready. */
 export function createController(
-  { name, serviceName, version, governingService, template, isProbed }: ControllerParts,
+  { name, serviceName, version, governingService, template, isProbed, isOnTrial = false }: ControllerParts,
   plan: WorkloadPlan,
   args: WorkloadArgs,
   opts: pulumi.CustomResourceOptions,
@@ -52,7 +55,7 @@ export function createController(
   const shared = isAutoscaled ? { ...opts, ignoreChanges: ["spec.replicas"] } : opts;
   const common = {
     ...(replicas !== undefined && { replicas }),
-    ...(!isProbed && { minReadySeconds }),
+    ...((!isProbed || isOnTrial) && { minReadySeconds }),
     revisionHistoryLimit: 5,
     selector: { matchLabels: selector },
     template,
@@ -61,7 +64,7 @@ export function createController(
     case "Deployment": {
       const progressDeadlineSeconds = args.progressSeconds ?? defaultProgressSeconds;
       // By default the provider times out after ten minutes, even if the rollout makes progress or a pod may take half an hour.
-      const timeout = `${Math.max(600, 2 * progressDeadlineSeconds)}s`;
+      const timeout = `${Math.max(600, 2 * progressDeadlineSeconds) + (isOnTrial ? trialSeconds(args) : 0)}s`;
       return new k8s.apps.v1.Deployment(
         `${name}-deployment`,
         { metadata, spec: { ...common, progressDeadlineSeconds, strategy: strategyOf(plan) } },

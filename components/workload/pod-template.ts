@@ -13,6 +13,7 @@ import {
   serviceDefaults,
   serviceResources,
   type Spreading,
+  trialDelaySeconds,
   type WorkloadPlan,
 } from "../../src/plan/services/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
@@ -37,6 +38,8 @@ export interface PodParts {
   readonly files: WorkloadFiles;
   /** Volumes of the pod that are backed by its own claims; the controller adds those of a StatefulSet. */
   readonly claimed: readonly k8s.types.input.core.v1.Volume[];
+  /** Whether the container must run for some seconds before its open port counts. @default false */
+  readonly isOnTrial?: boolean;
 }
 
 /** The pod template of a workload. */
@@ -107,7 +110,7 @@ function podSpec(parts: PodParts, plan: WorkloadPlan, args: WorkloadArgs): PodSp
         ...(ports.length > 0 && {
           ports: ports.map(({ name, port, protocol }) => ({ name, containerPort: port, protocol })),
         }),
-        ...planProbes(args),
+        ...planProbes(args, parts.isOnTrial === true ? trialDelaySeconds : undefined),
         // Pods without a port have no clients, so they can stop immediately.
         ...(ports.length > 0 && {
           lifecycle: { preStop: { sleep: { seconds: planTermination(graceSeconds).preStopSeconds } } },

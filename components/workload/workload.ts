@@ -1,11 +1,12 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import {
-  hasReadinessProbe,
   hasOutsideService,
   hasPeers,
+  onlyConnects,
   planWorkload,
   portsOf,
+  probesOf,
   slugOf,
   versionedName,
   type VersionedWorkload,
@@ -67,10 +68,14 @@ export class Workload extends pulumi.ComponentResource {
       const changes = version === undefined ? undefined : args.versions?.[version];
       const hasFiles = Object.keys(changes?.config ?? {}).length > 0;
       const ownFiles = hasFiles ? workloadFiles(workloadName, serviceName, { ...own, version }, this) : files;
-      const template = podTemplate({ ...common, files: ownFiles, version, changes }, plan, own);
-      const isProbed = hasReadinessProbe(own, [args, changes ?? {}], serviceName);
+      const probes = probesOf(own, [args, changes ?? {}], serviceName);
+      const isProbed = probes.readinessProbe !== undefined;
+      // Without an old pod that serves meanwhile, a trial would only prolong the outage.
+      const keepsOldPod = plan.kind === "Deployment" && plan.rollOut === "one-by-one";
+      const isOnTrial = args.trial === true && keepsOldPod && onlyConnects(probes);
+      const template = podTemplate({ ...common, files: ownFiles, version, changes, isOnTrial }, plan, own);
       const controller = createController(
-        { ...common, name: workloadName, version, template, isProbed },
+        { ...common, name: workloadName, version, template, isProbed, isOnTrial },
         plan,
         own,
         after(dependsOn),

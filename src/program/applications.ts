@@ -13,7 +13,7 @@ import {
 } from "../plan/catalog/index.ts";
 import { withImages } from "../plan/objects/index.ts";
 import { scrapeAnnotations } from "../plan/monitoring/existing/index.ts";
-import { podHosts, portsOf } from "../plan/services/index.ts";
+import { podHosts, portsOf, visitorPort } from "../plan/services/index.ts";
 import { calleesOf, jobsBefore, startOrder } from "../plan/jobs/index.ts";
 import { autoscalersOfService } from "../plan/workloads/index.ts";
 import { requestedHostname } from "../plan/ingress/index.ts";
@@ -175,6 +175,7 @@ function createService(
     : existing?.otlp && { tracesEndpoint: existing.otlp.endpoint };
   const { path, port = portsOf(service)[0]?.port } = service.scrapeAt ?? {};
   const byAgent = service.scrape && existing?.agent !== undefined && existing.prometheus === undefined;
+  const { keepsServing } = defaultsOf(config.edition);
   return new Workload(
     name,
     {
@@ -185,7 +186,8 @@ function createService(
       pod: withImages(service.pod, images.of),
       versions: service.versions && versionsOf(service.versions, images),
       ...trafficArgs(service, config),
-      rollback: service.rollback !== false && defaultsOf(config.edition).keepsServing ? "release" : service.rollback,
+      rollback: service.rollback !== false && keepsServing ? "release" : service.rollback,
+      trial: keepsServing && visitorPort(service) !== undefined,
       besideProxy: isMeshed(config.mesh) && isMember(service),
       hostname: service.ingress && requestedHostname(service.ingress),
       throughGateway: service.ingress?.api === "HTTPRoute" && config.ingress.controller !== "istio",

@@ -1,13 +1,18 @@
 import type { Config } from "../../config/parse.ts";
-import { rolloutSeconds } from "../../plan/services/index.ts";
+import { defaultsOf } from "../../config/schema/editions.ts";
+import { onlyConnects, probesOf, rolloutSeconds, trialSeconds, visitorPort } from "../../plan/services/index.ts";
 import type { Options } from "./options.ts";
 
-/** `--timeout`; by default long enough for each service's `probes.startupSeconds`. */
+/** `--timeout`; by default long enough for each service's `probes.startupSeconds`, and for the trial of each of its pods. */
 export function deployTimeoutSeconds(
   { timeoutSeconds, hasTimeout }: Pick<Options, "timeoutSeconds" | "hasTimeout">,
-  { services }: Pick<Config, "services">,
+  { services, edition }: Pick<Config, "services" | "edition">,
 ): number {
-  return hasTimeout === true
-    ? timeoutSeconds
-    : Math.max(timeoutSeconds, ...Object.values(services).map(rolloutSeconds));
+  if (hasTimeout === true) return timeoutSeconds;
+  const needs = Object.entries(services).map(([name, service]) => {
+    const isVisited = defaultsOf(edition).keepsServing && visitorPort(service) !== undefined;
+    const trial = isVisited && onlyConnects(probesOf(service, [service], name)) ? trialSeconds(service) : 0;
+    return Math.max(timeoutSeconds, rolloutSeconds(service)) + trial;
+  });
+  return Math.max(timeoutSeconds, ...needs);
 }

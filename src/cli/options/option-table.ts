@@ -38,7 +38,7 @@ export const optionTable = {
   timeout: {
     type: "string",
     value: "SECONDS",
-    help: "timeout for resources to become ready or to be deleted (default: 300, or what probes.startupSeconds needs, and none while a migration runs; for job run, the job's deadline)",
+    help: "timeout for resources to become ready or to be deleted (default: 300, or more for slow starts and trials, and none while a migration runs; for job run, the job's deadline)",
   },
   compile: {
     type: "boolean",

@@ -48,7 +48,7 @@ export interface EditionDefaults {
   readonly protectsRunningRelease: boolean;
   /** Whether the pods that share a ReadWriteOnce claim run on one node, and its service then has rolling updates. */
   readonly sharesClaims: boolean;
-  /** Whether a release fails if it only answers visitors with 5xx, and a failed one is rolled back by default. */
+  /** Whether a release fails if it only answers visitors with 5xx, its pods are on trial, and a failed one is rolled back by default. */
   readonly keepsServing: boolean;
   /** Whether a job with `before` also holds back what is `like` its services, and has their memory and no deadline. */
   readonly protectsMigrations: boolean;

@@ -1,7 +1,7 @@
 import type { Config } from "../../config/parse.ts";
 import { defaultsOf } from "../../config/schema/editions.ts";
 import { requestedHostname } from "../../plan/ingress/index.ts";
-import { portsOf } from "../../plan/services/index.ts";
+import { visitorPort } from "../../plan/services/index.ts";
 import type { LiveProbe } from "../kubernetes/live-fields.ts";
 import { serviceNamespaces } from "./cause.ts";
 
@@ -19,9 +19,8 @@ export function visitorRequests(config: Config): VisitorRequest[] {
   const isRequired = defaultsOf(config.edition).keepsServing;
   return [...serviceNamespaces(config)].flatMap(([service, namespace]) => {
     const settings = config.services[service];
-    const { expose, ingress, protocol = "http" } = settings ?? {};
-    const port = portsOf(settings ?? {})[0]?.port;
-    if (port === undefined || protocol !== "http" || (expose ?? ingress) === undefined) return [];
+    const [port, ingress] = [visitorPort(settings ?? {}), settings?.ingress];
+    if (port === undefined) return [];
     // Many apps answer other hostnames with 400, and plain HTTP with a redirect, before they run any of their own code.
     const httpHeaders = [
       ...(ingress === undefined ? [] : [{ name: "Host", value: requestedHostname(ingress) }]),

@@ -1,7 +1,8 @@
 import { contentName } from "../../plan/images/index.ts";
+import { trialDelaySeconds } from "../../plan/services/index.ts";
 import { describe, type DesiredObject, identityOf, type KubeObject } from "../runtime/objects.ts";
 import { selects } from "./workload-pods.ts";
-import { servingKinds, specOf, templateOf, withTemplate } from "./live-fields.ts";
+import { type LiveContainer, servingKinds, specOf, templateOf, withTemplate } from "./live-fields.ts";
 import { withoutKeys } from "../../plan/util/index.ts";
 
 /** Time after which a process is reported as slow to terminate. */
@@ -39,10 +40,19 @@ export class SlowTerminations {
   }
 }
 
+function withoutWaits(container: LiveContainer): LiveContainer {
+  const { startupProbe } = container;
+  const isOnTrial = startupProbe?.tcpSocket !== undefined && startupProbe.initialDelaySeconds === trialDelaySeconds;
+  return {
+    ...(withoutKeys<unknown>(container, "lifecycle") as LiveContainer),
+    ...(isOnTrial && { startupProbe: withoutKeys(startupProbe, "initialDelaySeconds") }),
+  };
+}
+
 /**
  * Adapts the objects for a developer who changes these images: old pods get one second to terminate. A process that ignores SIGTERM would
  * otherwise use its full grace period on each change; new pods with its volume wait for that, and browsers keep their connection and see
- * the old page in the meantime. New pods count as available as soon as they are ready.
+ * the old page in the meantime. New pods have no trial, and count as available as soon as they are ready.
  */
 export function withShortGracePeriod(
   objects: readonly DesiredObject[],
@@ -58,7 +68,7 @@ export function withShortGracePeriod(
     const pod = {
       ...template.spec,
       terminationGracePeriodSeconds: 1,
-      containers: containers.map((container) => withoutKeys<unknown>(container, "lifecycle") as typeof container),
+      containers: containers.map(withoutWaits),
     };
     const withoutDelay = { ...object, spec: withoutKeys(specOf(object), "minReadySeconds") };
     return { ...desired, object: withTemplate(withoutDelay, { ...template, spec: pod }) };

@@ -159,7 +159,8 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
       if (crashed.length > 0) continue;
     }
     identities = pending.map(({ object }) => identityOf(object));
-    await pause(now - started < 10_000 ? 1000 : 2000);
+    // Visitors get the errors of a failing release until it is rolled back.
+    await pause(now - started < 10_000 || erring.length > 0 ? 1000 : 2000);
   }
 }
 

@@ -11,10 +11,10 @@ export * from "./ports.ts";
 export {
   commandTimeoutSeconds,
   defaultProgressSeconds,
-  hasReadinessProbe,
   minReadySeconds,
   planProbes,
   type ProbeArgs,
+  probesOf,
   rolloutSeconds,
   slowStartSeconds,
 } from "./probes.ts";
@@ -34,6 +34,7 @@ export { serviceDefaults } from "./service-defaults.ts";
 export { planSpread, sameNodeRule, type PodHost, podHosts, type Spreading } from "./spread.ts";
 export { planTermination } from "./termination.ts";
 export { podTolerations, type TolerationSettings } from "./tolerations.ts";
+export { onlyConnects, trialDelaySeconds, trialSeconds, visitorPort } from "./trial.ts";
 export { userOf } from "./user.ts";
 export {
   podSelector,

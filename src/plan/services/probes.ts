@@ -59,6 +59,7 @@ export interface ProbeHandler<Text = string> {
 }
 
 export interface PlannedProbe<Text = string> extends ProbeHandler<Text> {
+  readonly initialDelaySeconds?: number;
   readonly timeoutSeconds: number;
   readonly periodSeconds: number;
   readonly failureThreshold: number;
@@ -70,17 +71,25 @@ export type PlannedProbes<Text = string> = Partial<
 
 export const commandTimeoutSeconds = 10;
 
-/** The probes of a service; none if there is nothing to check, or no port to connect to. */
-export function planProbes<Text = string>(service: ProbedService<Text>): PlannedProbes<Text> {
+/**
+ * The probes of a service; none if there is nothing to check, or no port to connect to.
+ *
+ * @param initialDelaySeconds time from the container's start until the first check @default none
+ */
+export function planProbes<Text = string>(
+  service: ProbedService<Text>,
+  initialDelaySeconds?: number,
+): PlannedProbes<Text> {
   if (service.probes === false) return {};
   const settings = service.probes ?? {};
   const { ready, alive } = handlers(service, settings);
   const periodSeconds = settings.periodSeconds ?? 5;
   const { timeoutSeconds = settings.command === undefined ? 1 : commandTimeoutSeconds } = settings;
   const { startupSeconds = serviceDefaults(service).startupSeconds } = settings;
+  const delay = initialDelaySeconds === undefined ? {} : { initialDelaySeconds };
   return {
     ...(ready && {
-      startupProbe: { ...ready, timeoutSeconds, periodSeconds: 1, failureThreshold: startupSeconds },
+      startupProbe: { ...ready, ...delay, timeoutSeconds, periodSeconds: 1, failureThreshold: startupSeconds },
       readinessProbe: { ...ready, timeoutSeconds, periodSeconds, failureThreshold: 2 },
     }),
     ...(alive && { livenessProbe: { ...alive, timeoutSeconds, periodSeconds, failureThreshold: 3 } }),
@@ -108,14 +117,14 @@ export function rolloutSeconds(service: Pick<ProbedService, "probes"> & ScaleSet
 export const minReadySeconds = 10;
 
 /** @param changes the user's Kubernetes fields, which can add or remove probes of the container `main` */
-export function hasReadinessProbe<Text>(
+export function probesOf<Text>(
   service: ProbedService<Text>,
   changes: readonly PodChanges[],
   main: string,
-): boolean {
+): PlannedProbes<Text> {
   const planned = { containers: [{ name: main, ...planProbes(service) }] };
   const { containers } = changes.reduce((spec, change) => mergePod(spec, change, { main, resources: {} }), planned);
-  return containers.some(({ name, readinessProbe }) => name === main && readinessProbe !== undefined);
+  return containers.find(({ name }) => name === main) ?? {};
 }
 
 type ProbeHandlers<Text> = Readonly<Record<"ready" | "alive", ProbeHandler<Text> | undefined>>;
