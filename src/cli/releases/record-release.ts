@@ -166,12 +166,13 @@ async function finishRelease(started: Started, result: Release["result"], log: R
 /** Says what serves now, and how to undo the rest. */
 async function failureLine({ kubectl, config, id, release, earlier, serving }: Started): Promise<string> {
   const deployed = lastDeployed(earlier);
+  const failed = `${releaseName(release)} failed`;
+  if (deployed === undefined) return failed;
+  const undo = release.rollbackTo === undefined ? `to undo it: npx quorum rollback --stack ${id.stack}` : undefined;
   const now = serving && (await readServing(kubectl, config));
-  const state =
-    deployed && serving && now && servingLine(serving, now, { old: releaseNumberOf(deployed), failed: release.number });
-  const undo =
-    deployed !== undefined && release.rollbackTo === undefined && `to undo it: npx quorum rollback --stack ${id.stack}`;
-  return [`${releaseName(release)} failed`, state, undo].filter((part) => typeof part === "string").join("; ");
+  const numbers = { old: releaseNumberOf(deployed), failed: release.number };
+  const rest = serving && now ? servingLine(serving, now, numbers, undo) : undo;
+  return rest === undefined ? failed : `${failed}; ${rest}`;
 }
 
 /** The references of the stack's builds: as they were built, or pinned in its file. */

@@ -28,11 +28,17 @@ export async function readServing(kubectl: Kubectl, config: Config): Promise<Ser
   );
 }
 
-/** What serves after a failed release: `release 5 serves web and worker; db has no ready pod`. */
+/**
+ * What serves after a failed release, and how to undo it unless the old release serves everything.
+ *
+ * @param undo the advice, if there is a release to return to
+ * @example "release 6 serves worker, release 5 serves web; to undo it: npx quorum rollback"
+ */
 export function servingLine(
   before: Serving,
   now: Serving,
   numbers: { readonly old: number; readonly failed: number },
+  undo?: string,
 ): string {
   const those = (is: (revision: string, earlier: readonly string[]) => boolean) =>
     [...now].flatMap(([name, revisions]) =>
@@ -45,11 +51,12 @@ export function servingLine(
   const down = [...now].flatMap(([name, revisions]) =>
     revisions.length === 0 && (before.get(name) ?? []).length > 0 ? name : [],
   );
-  if (replaced.length + down.length === 0)
-    return old.length === 0 ? "no service has a ready pod" : `release ${numbers.old} serves`;
-  return [
+  if (replaced.length + down.length === 0 && old.length > 0) return `release ${numbers.old} serves`;
+  const parts = [
     ...(down.length === 0 ? [] : [`nothing serves ${list(down)}`]),
     ...(replaced.length === 0 ? [] : [`release ${numbers.failed} serves ${list(replaced)}`]),
     ...(old.length === 0 ? [] : [`release ${numbers.old} serves ${list(old)}`]),
-  ].join(", ");
+  ];
+  const state = parts.length === 0 ? "no service has a ready pod" : parts.join(", ");
+  return undo === undefined ? state : `${state}; ${undo}`;
 }

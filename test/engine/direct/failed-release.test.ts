@@ -128,9 +128,9 @@ test("a database that fails keeps its new version, even with rollback: true", as
 
 test.each([
   [{ web: ["a"], worker: ["a"] }, "release 5 serves"],
-  [{ web: ["a"], worker: ["b"] }, "release 6 serves worker, release 5 serves web"],
-  [{ web: [], worker: ["a"] }, "nothing serves web, release 5 serves worker"],
+  [{ web: ["a"], worker: ["b"] }, "release 6 serves worker, release 5 serves web; undo it"],
+  [{ web: [], worker: ["a"] }, "nothing serves web, release 5 serves worker; undo it"],
 ])("after a failure, the ready pods %j mean: %s", (now, line) => {
   const before = new Map(Object.entries({ web: ["a"], worker: ["a"] }));
-  expect(servingLine(before, new Map(Object.entries<string[]>(now)), { old: 5, failed: 6 })).toBe(line);
+  expect(servingLine(before, new Map(Object.entries<string[]>(now)), { old: 5, failed: 6 }, "undo it")).toBe(line);
 });
