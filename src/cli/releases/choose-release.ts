@@ -1,5 +1,5 @@
 import { list } from "../../plan/util/index.ts";
-import { appChanges } from "./release-changes.ts";
+import { appChanges, secretChanges } from "./release-changes.ts";
 import type { Release } from "./release.ts";
 
 export interface RollbackRequest {
@@ -54,9 +54,16 @@ export function chooseRelease(
   const before = deployed.find((release) => release.number < running);
   if (before === undefined)
     throw new Error(`stack ${stack} has no deployed release before ${running}; change the stack, and run up`);
-  if (appChanges(latest, before).length === 0)
+  if (appChanges(latest, before).length === 0) {
+    // Whoever has just changed a secret wants its old value back, and not older code.
+    const secrets = secretChanges(before, latest);
+    const advice =
+      secrets.length === 0
+        ? fix
+        : `to undo the change of ${list(secrets)}, run npx quorum secret set --stack ${stack}; for an earlier release, ${fix}`;
     throw new Error(
-      `release ${before.number} has the same images, services and jobs as ${running}, and a rollback restores nothing else; ${fix}`,
+      `release ${before.number} has the same images, services and jobs as ${running}, and a rollback restores nothing else; ${advice}`,
     );
+  }
   return before;
 }

@@ -16,17 +16,20 @@ export function appChanges(before: Content, after: Content): string[] {
   return [...images.map((name) => `image ${name}`), ...changesIn(appSections, from, to)];
 }
 
-/** All differences between two releases, also `secret STRIPE_KEY` for a value that was replaced. */
+/** All differences between two releases. */
 export function releaseChanges(before: Release, after: Content & Pick<Release, "secrets">): string[] {
+  return [...appChanges(before, after), ...secretChanges(before, after), ...otherChanges(before.config, after.config)];
+}
+
+/** The stored values that were replaced between two releases: `secret STRIPE_KEY`. */
+export function secretChanges(before: Pick<Release, "secrets">, after: Pick<Release, "secrets">): string[] {
   const replaced = Object.entries(after.secrets ?? {}).filter(
     ([key, version]) => (before.secrets?.[key] ?? version) !== version,
   );
   return [
-    ...appChanges(before, after),
     ...new Set(
       replaced.map(([key]) => `secret ${key.replace(/^(services|jobs)\.[^.]+\.(secrets\.)?(env|files)\./, "")}`),
     ),
-    ...otherChanges(before.config, after.config),
   ];
 }
 

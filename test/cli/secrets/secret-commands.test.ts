@@ -82,6 +82,7 @@ test("a value that is set once serves every clone, and a new one reaches the pod
   expect(deployment()).not.toBe(before);
   expect(deployment()).not.toContain("edited");
   expectOutput(await run("history"), /^ *2 .*secret PAY_KEY/m);
+  expectOutput(await run("rollback"), "to undo the change of secret PAY_KEY, run npx quorum secret set", 1);
   const files = { ".quorum/secrets.live.yaml": `${key}_2: value-9\n` };
   expectOutput(await run("preview --expect-no-changes", { files }), `warning: nothing uses ${key}_2 in .quorum/`);
 
