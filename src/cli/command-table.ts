@@ -61,7 +61,7 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   new: {
     group: "everyday",
-    summary: "create a stack file, from a Compose file, manifests or scratch",
+    summary: "create a stack file, from another stack, a Compose file, manifests or scratch",
     words: ["STACK"],
     options: ["from", "context", "registry", "local", "profile", "env-file"],
     load: async () => (await import("./commands/new.ts")).newStack,

@@ -6,6 +6,7 @@ import { newestEdition } from "../../config/schema/editions.ts";
 import { pathFrom, writePrivate } from "../../system/files.ts";
 import { prompt, canPrompt } from "../options/prompt.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
+import { extendedStack, extendStack } from "../environments/extend-stack.ts";
 import { keepOutOfBuilds } from "../init/ignore-files.ts";
 import { clusterCapabilities, hasNamespaces } from "../new/cluster-facts.ts";
 import { withDigests } from "../new/digests.ts";
@@ -36,7 +37,7 @@ import { printLine } from "../output.ts";
 import { inspectStack } from "./inspect.ts";
 
 /**
- * `npx quorum new STACK`: writes a stack file, from scratch or from an existing app.
+ * `npx quorum new STACK`: writes a stack file, from scratch, from an existing app or from another stack.
  *
  * @param findLocal finds the local cluster of this machine
  * @param read reads the configurations of public images
@@ -49,6 +50,8 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
   if (extra !== undefined) throw new Error(`"${extra}" is not expected; a stack has one name, without spaces`);
   const file = stackFile(workspace, { stack });
   if (existsSync(file)) throw new Error(`${file} already exists, and is not overwritten; use another name`);
+  const extended = extendedStack(options);
+  if (extended !== undefined) return extendStack(stack, extended, options, findLocal);
   const envFiles = options["env-file"] ?? [];
   // As in Compose, the option takes precedence.
   const shell = withoutKeys(

@@ -26,7 +26,7 @@ export const optionTable = {
     value: "NAME",
     help: {
       "": "the kubeconfig context to use, instead of the cluster in the stack file",
-      new: "the kubeconfig context of the stack (default: the current one)",
+      new: "the kubeconfig context of the stack (default: the current one, unless it extends a stack)",
       init: "the kubeconfig context of the stack (default: the current one)",
     },
   },
@@ -135,6 +135,7 @@ export const optionTable = {
     isPath: true,
     help: {
       "": "a Compose file or a Dockerfile (repeat it for several), manifests, a kustomization, a chart, or a directory with one of them",
+      new: "a stack to extend, such as dev; or a Compose file or a Dockerfile (repeat it for several), manifests, a kustomization, a chart, or a directory with one of them",
       backup:
         "with restore and list: STACK or STACK/SERVICE/VOLUME, whose backups are read; with drill etcd: the archive to test on this machine",
       "control-plane": "with recover: survivor, or an etcd snapshot or archive to restore",

@@ -1,0 +1,121 @@
+import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { basename, dirname, resolve } from "node:path";
+import { stringify } from "yaml";
+import { isLocal } from "../../config/checks.ts";
+import type { Config } from "../../config/parse.ts";
+import { loadStack, Stack, workspace } from "../../engine/stack-file/load-stack.ts";
+import { stackFile } from "../../engine/stack-file/read-stack.ts";
+import { readKubeconfig } from "../../local/tool-clusters.ts";
+import { attempt, indent, list } from "../../plan/util/index.ts";
+import { inspectStack } from "../commands/inspect.ts";
+import { keepOutOfBuilds } from "../init/ignore-files.ts";
+import { type localCluster, newLocalCluster } from "../new/local-cluster.ts";
+import type { ClusterChoice } from "../new/new-stack.ts";
+import { stackText } from "../new/stack-file-text.ts";
+import { stackNames } from "../options/choose-stack.ts";
+import { type Options, readOptions } from "../options/options.ts";
+import { resolveUserPath } from "../options/user-path.ts";
+import { printLine } from "../output.ts";
+import { type Extension, ownSettings } from "./own-settings.ts";
+import { stillNeeded } from "./still-needed.ts";
+
+/**
+ * The stack that `--from` names: by its file, or by its name unless that is a path too. Undefined for the files of an app.
+ *
+ * @throws if it is a stack file that the project does not have, or comes with options for an app
+ */
+export function extendedStack({ sources = [], profiles, "env-file": envFiles = [] }: Options): string | undefined {
+  const stacks = stackNames(workspace.root);
+  const [name] = sources.flatMap((path) => {
+    const ofFile = /^Pulumi\.(.+)\.yaml$/.exec(basename(path))?.[1];
+    if (ofFile === undefined) return stacks.filter((stack) => path === resolveUserPath(stack) && !existsSync(path));
+    if (stacks.includes(ofFile) && (resolve(dirname(path)) === workspace.root || !existsSync(path))) return [ofFile];
+    const fix = stacks.length === 0 ? "create the first from an app's files" : `use ${list(stacks, "or")}`;
+    throw new Error(`--from is ${path}, but that is no stack of this project; ${fix}`);
+  });
+  if (name !== undefined && sources.length + profiles.length + envFiles.length > 1)
+    throw new Error(
+      `--from names the stack ${name}, which has the whole app; remove any other --from, --profile and --env-file`,
+    );
+  return name;
+}
+
+/**
+ * `npx quorum new STACK --from FIRST`: writes a stack file that extends another stack's, and lists what the new stack still needs.
+ *
+ * @param findLocal finds the local cluster of this machine
+ */
+export async function extendStack(
+  stack: string,
+  from: string,
+  options: Options,
+  findLocal: typeof localCluster,
+): Promise<number> {
+  const extended = new Stack({ stack: from });
+  const first = { name: from, source: extended.options.source, config: extended.config() };
+  const cluster = await ownCluster(stack, options, findLocal);
+  const neighbors = stackNames(workspace.root)
+    .flatMap((name) => attempt(() => loadStack(name)) ?? [])
+    .filter((other) => isOn(cluster, other));
+  const extension: Extension = { stack, cluster, first, neighbors };
+  const own = ownSettings(extension);
+  const [file, base] = [stackFile(workspace, { stack }), basename(first.source.file)];
+  const comment = `Stack ${stack} has all settings of ${base}, also later ones, except for these; null removes one.`;
+  const others = Object.keys(own.others).length === 0 ? "" : `${indent(stringify(own.others).trimEnd())}\n`;
+  const text = stackText([comment], { extends: base, ...own.sections }) + others;
+  writeFileSync(file, text, { flag: "wx" });
+  let needs: string[];
+  try {
+    needs = await stillNeeded(new Stack({ stack, withoutRecord: true }), extension, own);
+  } catch (error) {
+    rmSync(file);
+    throw new Error(`${basename(file)} is not written, as it cannot extend ${base}: ${(error as Error).message}`, {
+      cause: error,
+    });
+  }
+  const where = cluster.isLocal === true ? "the local cluster" : `context ${cluster.context}`;
+  printLine(`${basename(file)} is written: it extends ${base}, for ${where}`);
+  for (const line of keepOutOfBuilds(workspace.root, first.source.values["quorum:images"])) printLine(line);
+  if (cluster.controlPlane === undefined)
+    await inspectStack(readOptions("inspect", ["--stack", stack]), printLine).catch((error: unknown) => {
+      printLine(`what the plan depends on in the cluster is not recorded yet: ${(error as Error).message}`);
+    });
+  if (needs.length > 0) printLine(`${stack} still needs:\n${indent(needs.join("\n"))}`);
+  printLine(
+    cluster.controlPlane === undefined
+      ? `to deploy it: npx quorum up --stack ${stack}`
+      : `to create the cluster on this machine and deploy to it, as root: npx quorum start --stack ${stack}`,
+  );
+  return 0;
+}
+
+/** The cluster that the options name. There is no default, as the current context is usually that of the first stack. */
+async function ownCluster(
+  stack: string,
+  { context, registry, local: isNew }: Options,
+  findLocal: typeof localCluster,
+): Promise<ClusterChoice> {
+  if (isNew === true) {
+    if ((context ?? registry) === undefined) return newLocalCluster(stack);
+    throw new Error("--local creates its own cluster and registry; remove it, or --context and --registry");
+  }
+  const local = await findLocal();
+  if (context !== undefined)
+    return context === local?.context ? { ...local, registry: registry ?? local.registry } : { context, registry };
+  const contexts = (await readKubeconfig()).contexts ?? [];
+  const names = [
+    ...contexts.map(({ name }) => name).filter((name) => name !== local?.context),
+    ...(local === undefined ? [] : [`${local.context} (the local cluster)`]),
+  ];
+  const choice = names.length === 0 ? "a context of your kubeconfig" : `such as ${list(names, "or")}`;
+  throw new Error(`--context is not set, but stack ${stack} does not inherit a cluster; add --context NAME, ${choice}`);
+}
+
+function isOn(cluster: ClusterChoice, { controlPlane }: Config): boolean {
+  if (cluster.controlPlane !== undefined) return false;
+  if (controlPlane.mode === "existing") return controlPlane.context === cluster.context;
+  // kubeadm names the context USER@CLUSTER.
+  return isLocal(controlPlane)
+    ? cluster.isLocal === true
+    : cluster.context.split("@").at(-1) === controlPlane.clusterName;
+}
