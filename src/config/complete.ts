@@ -97,7 +97,7 @@ export type Service = ReturnType<typeof completeService>;
 export type Job = ReturnType<typeof completeJob> & {
   /** Whether `callRetries` only counts for requests that did not reach the service. */
   readonly callsOnce?: boolean;
-  /** The jobs without `before` that wait for this one. */
+  /** The jobs that wait for this one. */
   readonly beforeJobs?: readonly string[];
   /** `resources` without the defaults of a migration. */
   readonly namedResources?: GivenJob["resources"];

@@ -1,5 +1,5 @@
 import { calleeOf } from "../plan/calls/index.ts";
-import { calleesOf, migrationAnnotation, startOrder } from "../plan/jobs/index.ts";
+import { calleesOf, jobsBefore, migrationAnnotation, startOrder } from "../plan/jobs/index.ts";
 import type { Mapping } from "../plan/objects/index.ts";
 import { planResources } from "../plan/services/index.ts";
 import { attempt, list, mapOf, mapValues } from "../plan/util/index.ts";
@@ -14,7 +14,7 @@ interface Given {
 
 /**
  * Completes the jobs with `before`. Everything that is `like` one of their services has the same code, and so waits for them too. They
- * get that service's memory, and no deadline, as a migration that is killed leaves half of its work.
+ * get that service's memory, and no deadline, as a migration that is killed leaves half of its work. They run one at a time.
  */
 export function withMigrations(
   workloads: Workloads,
@@ -45,7 +45,19 @@ export function withMigrations(
         `${service} gets its new code before the job ${name} has run, as that job needs it through calls or after; remove that entry if it is not needed`,
       );
   }
-  return { services, jobs, warnings };
+  return { services, jobs: protectsMigrations ? oneAtATime({ services, jobs }) : jobs, warnings };
+}
+
+/** Makes each migration wait for the one before it. Names decide where calls do not, as Pulumi does not keep the order of keys. */
+function oneAtATime({ services, jobs }: Workloads): Workloads["jobs"] {
+  // The stack's checks report a cycle.
+  const started = attempt(() => startOrder(Object.keys(services).toSorted(), jobs, services)) ?? [];
+  const all = new Set(started.flatMap((service) => jobsBefore(service, jobs).toSorted()));
+  const order = [...all].filter((name) => jobs[name]?.schedule === undefined);
+  return mapValues(jobs, (job: Job, name) => {
+    const next = order.includes(name) ? order[order.indexOf(name) + 1] : undefined;
+    return next === undefined ? job : { ...job, beforeJobs: [...(job.beforeJobs ?? []), next] };
+  });
 }
 
 /** A job that also runs before the relatives of its services, except for those that it needs itself. */

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { Jobs, type JobsArgs } from "../../components/jobs/jobs.ts";
+import { Jobs } from "../../components/jobs/jobs.ts";
 import { defaultsOf } from "../config/schema/editions.ts";
 import { job, namespaceRoleOf, type SecuredPods, service as serviceParty } from "../plan/calls/index.ts";
 import { searchesOf } from "../plan/connections/index.ts";
@@ -14,7 +14,7 @@ import {
 import { withImages } from "../plan/objects/index.ts";
 import { scrapeAnnotations } from "../plan/monitoring/existing/index.ts";
 import { podHosts, portsOf, visitorPort } from "../plan/services/index.ts";
-import { calleesOf, jobsBefore, startOrder } from "../plan/jobs/index.ts";
+import { calleesOf, jobsBefore, jobsBeforeJob, startOrder } from "../plan/jobs/index.ts";
 import { autoscalersOfService } from "../plan/workloads/index.ts";
 import { requestedHostname } from "../plan/ingress/index.ts";
 import { afterJobs } from "../../components/platform/after-jobs.ts";
@@ -46,12 +46,7 @@ export function createApplications(
   const workloads = createServices(context, platform, migrations);
   createIngress({ context, platform, workloads }, controller);
   const others = Object.entries(context.config.jobs).filter(([, { before }]) => before.length === 0);
-  const optionsOf = (name: string) => {
-    const awaited = [...migrations].filter(([migration]) => context.config.jobs[migration]?.beforeJobs?.includes(name));
-    const runs = awaited.flatMap(([, { oneOff }]) => oneOff.map((run) => run.job));
-    return afterJobs(runs, sharesAccount(name, context));
-  };
-  createJobs("jobs", Object.fromEntries(others), { context, platform, workloads }, optionsOf);
+  createJobs("jobs", Object.fromEntries(others), { context, platform, workloads }, migrations);
   createBackups(context, platform, workloads);
   return workloads;
 }
@@ -67,17 +62,25 @@ interface Context {
 const sharesAccount = (name: string, { config }: StackContext): boolean =>
   Object.values({ ...config.services, ...config.jobs }).some(({ serviceAccount }) => serviceAccount?.name === name);
 
+/** @param migrations the jobs with `before` that exist already, by name */
 function createJobs(
   name: string,
   given: StackContext["config"]["jobs"],
   { context, platform, workloads }: Context,
-  optionsOf: JobsArgs["optionsOf"] = () => ({}),
+  migrations: ReadonlyMap<string, Jobs>,
 ) {
   const { config, provider, images, connections } = context;
   const jobs = mapValues(given, (item, jobName) => ({
     ...item,
     searches: searchesOf(job(jobName, item), connections, config.namespaces),
   }));
+  const optionsOf = (jobName: string) => {
+    const runs = jobsBeforeJob(jobName, config.jobs).flatMap((earlier) => migrations.get(earlier)?.oneOff ?? []);
+    return afterJobs(
+      runs.map((run) => run.job),
+      sharesAccount(jobName, context),
+    );
+  };
   return new Jobs(
     name,
     {
@@ -129,7 +132,7 @@ function createServices(context: StackContext, platform: Platform, created: Map<
         ...item.calls.flatMap((call) => platform.servers?.(call) ?? []),
       ];
       const serviceContext = { context, platform: waitingFor(callees, platform), workloads };
-      const job = created.get(name) ?? createJobs(`jobs-${name}`, { [name]: item }, serviceContext);
+      const job = created.get(name) ?? createJobs(`jobs-${name}`, { [name]: item }, serviceContext, created);
       created.set(name, job);
       return job.oneOff.map((run) => run.job);
     });

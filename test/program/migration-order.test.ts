@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { parseConfig } from "../../src/config/parse.ts";
 import { planWaves } from "../../src/engine/runtime/waves.ts";
 import { layerOf } from "../../src/plan/delivery/layout.ts";
+import { migrationWaves } from "../../src/plan/delivery/migration-waves.ts";
 import { syncWaves } from "../../src/plan/delivery/sync-waves.ts";
 import { previewShop, shopSections } from "../support/shop-stack.ts";
 
@@ -30,7 +31,7 @@ async function preview(...args: Parameters<typeof sections>) {
   const waveOf = (kind: string, app: string) =>
     planWaves(shop.objects).findIndex(({ objects }) => objects.includes(find(kind, app)));
   const isHeldBack = (kind: string, app: string) => waveOf(kind, app) > waveOf("Job", "migrate");
-  return { ...shop, isHeldBack, job: find("Job", "migrate").object };
+  return { ...shop, isHeldBack, waveOf, job: find("Job", "migrate").object };
 }
 
 test("a migration holds back the services and jobs that are like its service, with their files", async () => {
@@ -63,6 +64,24 @@ test("a relative that the migration needs indirectly is a warning, and no cycle"
   const { isHeldBack, warnings } = await preview({ db: { ...db, after: ["worker"] } });
   expect([isHeldBack("Deployment", "worker"), isHeldBack("Deployment", "web")]).toEqual([false, true]);
   expect(warnings).toContain("worker gets its new code before the job migrate has run");
+});
+
+/** `index` must wait for a service that waits for the others, although its name is the first. */
+const several = [
+  { api: { image, port: 8001 } },
+  { schema: migrate, index: { image, command: ["index"], calls: ["web"], before: ["api"] }, data: migrate },
+] as const;
+const order = ["data", "migrate", "schema", "index"];
+const stepsOf = (waves: readonly number[]) => waves.map((wave) => new Set(waves.filter((other) => other < wave)).size);
+
+test.each([
+  [4, [0, 1, 2, 3]],
+  [3, [0, 0, 0, 1]],
+])("in edition %i, several migrations run in the steps %j, with up and with Argo CD", async (edition, steps) => {
+  const { waveOf } = await preview(...several, edition);
+  expect(stepsOf(order.map((name) => waveOf("Job", name)))).toEqual(steps);
+  const waves = migrationWaves(parseConfig(shopSections(sections(...several, edition))));
+  expect(stepsOf(order.map((name) => waves.get(name) ?? 0))).toEqual(steps);
 });
 
 test("the account and the claim that a migration shares with its service do not wait for it", async () => {

@@ -50,7 +50,7 @@ export interface EditionDefaults {
   readonly sharesClaims: boolean;
   /** Whether a release fails if it only answers visitors with 5xx, its pods are on trial, and a failed one is rolled back by default. */
   readonly keepsServing: boolean;
-  /** Whether a job with `before` also holds back what is `like` its services, and has their memory and no deadline. */
+  /** Whether a job with `before` also holds back what is `like` its services, has their memory and no deadline, and runs alone. */
   readonly protectsMigrations: boolean;
   /** CPU request of kube-proxy on own hosts. kubeadm gives it none. */
   readonly kubeProxyCpuMillis: number | undefined;

@@ -1,13 +1,13 @@
-import { calleesOf, jobsBefore, type StartedJob, type StartedServices } from "../jobs/index.ts";
+import { calleesOf, jobsBefore, jobsBeforeJob, type StartedJob, type StartedServices } from "../jobs/index.ts";
 
 /** The settings that order services and jobs. */
 export interface OrderedApps {
   readonly services: Readonly<Record<string, StartedServices[string] & Pick<StartedJob, "calls">>>;
-  readonly jobs: Readonly<Record<string, StartedJob & { readonly beforeJobs?: readonly string[] | undefined }>>;
+  readonly jobs: Readonly<Record<string, StartedJob>>;
 }
 
 /**
- * Argo CD's sync wave of each service and job: a migration follows the services that it calls, and precedes those that wait for it. A
+ * Argo CD's sync wave of each service and job: a migration follows the services that it calls and the migration before it, and precedes those that wait for it. A
  * wave must become healthy before the next begins, so a caller is never in an earlier wave than its callee, unless a migration needs it.
  */
 export function migrationWaves({ services, jobs }: OrderedApps): Map<string, number> {
@@ -19,8 +19,8 @@ export function migrationWaves({ services, jobs }: OrderedApps): Map<string, num
   const waves = new Map(Object.keys(all).map((name) => [name, 0]));
   const latest = (names: readonly string[]) => Math.max(0, ...names.map((name) => waves.get(name) ?? 0));
   const waveOf = (name: string): number => {
-    if (migrations.includes(name)) return latest(neighbours(name)) + 1;
-    const awaited = [...jobsBefore(name, jobs), ...migrations.filter((job) => jobs[job]?.beforeJobs?.includes(name))];
+    if (migrations.includes(name)) return latest([...neighbours(name), ...jobsBeforeJob(name, jobs)]) + 1;
+    const awaited = [...jobsBefore(name, jobs), ...jobsBeforeJob(name, jobs)];
     const others = needed.has(name) ? (services[name]?.after ?? []) : neighbours(name);
     return Math.max(latest(others), awaited.length === 0 ? 0 : latest(awaited) + 1);
   };

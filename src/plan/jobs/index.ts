@@ -8,8 +8,16 @@ export {
   jobLabel,
   migrationAnnotation,
   oneOffJobName,
+  withoutJobHash,
 } from "./jobs.ts";
-export { calleesOf, jobsBefore, type StartedJob, type StartedServices, startOrder } from "./start-order.ts";
+export {
+  calleesOf,
+  jobsBefore,
+  jobsBeforeJob,
+  type StartedJob,
+  type StartedServices,
+  startOrder,
+} from "./start-order.ts";
 export {
   clockChangeWarnings,
   nextRuns,

@@ -54,3 +54,8 @@ const hashDigits = 10;
 export function oneOffJobName(name: string, content: unknown): string {
   return `${name}-${createHash("sha256").update(JSON.stringify(content)).digest("hex").slice(0, hashDigits)}`;
 }
+
+/** The name of a one-off job's Job without its hash, which is the same for all its runs. */
+export function withoutJobHash(name: string): string {
+  return name.replace(/-[0-9a-f]+$/, "");
+}

@@ -4,15 +4,24 @@ import type { JobKeys, ServiceKeys, Slice } from "../../config/schema/slice.ts";
 /** Settings of a job that determine when it starts. */
 export interface StartedJob extends Slice<JobKeys, "before?" | "call?"> {
   readonly calls?: readonly Call[] | undefined;
+  /** The jobs that wait for this one. */
+  readonly beforeJobs?: readonly string[] | undefined;
 }
 
 export type StartedServices = Readonly<Record<string, Slice<ServiceKeys, "after?">>>;
 
 type Jobs = Readonly<Record<string, StartedJob>>;
 
-/** Names of the jobs that must succeed before a service's pods start. */
+/** Names of the jobs that must succeed before a service's pods start; each comes after the jobs that it waits for. */
 export function jobsBefore(service: string, jobs: Jobs): string[] {
-  return Object.keys(jobs).filter((name) => jobs[name]?.before?.includes(service) ?? false);
+  const withEarlier = (name: string): string[] => [...jobsBeforeJob(name, jobs).flatMap(withEarlier), name];
+  const named = Object.keys(jobs).filter((name) => jobs[name]?.before?.includes(service) ?? false);
+  return [...new Set(named.flatMap(withEarlier))];
+}
+
+/** Names of the jobs that another job waits for. */
+export function jobsBeforeJob(job: string, jobs: Jobs): string[] {
+  return Object.keys(jobs).filter((name) => jobs[name]?.beforeJobs?.includes(job) ?? false);
 }
 
 /** Names of a job's callees. */
