@@ -1,3 +1,4 @@
+import { withoutJobHash } from "../../plan/jobs/index.ts";
 import { mapValues } from "../../plan/util/index.ts";
 import type { KubectlSettings } from "../../system/kubectl.ts";
 import { inventoryIdentity, readInventory } from "../inventory/inventory.ts";
@@ -58,8 +59,7 @@ export async function planReadOnly(
   const twins = new Map((other === false ? [] : other.objects).map(({ urn, object }) => [urn, object]));
   const [stored] = await kubectl.get([inventoryIdentity(home.name)]);
   const entries = stored === undefined ? [] : readInventory(stored).entries;
-  const withoutHash = (identity: ObjectIdentity) =>
-    keyOf({ ...identity, name: identity.name.replace(/-[0-9a-f]+$/, "") });
+  const withoutHash = (identity: ObjectIdentity) => keyOf({ ...identity, name: withoutJobHash(identity.name) });
   const asDeployed = (desired: DesiredObject): DesiredObject => {
     const twin = twins.get(desired.urn);
     if (twin === undefined) return desired;

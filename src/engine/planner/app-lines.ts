@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { jobLabel } from "../../plan/jobs/index.ts";
+import { jobLabel, withoutJobHash } from "../../plan/jobs/index.ts";
 import { count, list } from "../../plan/util/index.ts";
 import { servingKinds, specOf } from "../kubernetes/live-fields.ts";
 import { type FieldChange, shortPath } from "../runtime/object-diff.ts";
@@ -28,9 +28,8 @@ const appOf = (object: KubeObject): string | undefined => object.metadata.labels
 export function appLines({ changes, removals, reruns: failed = [] }: ChangePlan): string[] {
   const created = changes.filter(({ action }) => action === "create").map(({ object }) => object);
   const deleted = deletedOf(removals);
-  // The name of a one-off Job ends with a hash of its content.
   const isRunOf = (job: KubeObject, { kind, name }: ObjectIdentity) =>
-    job.kind === "Job" && kind === "Job" && name.replace(/-[0-9a-f]+$/, "") === job.metadata.labels?.[jobLabel];
+    job.kind === "Job" && kind === "Job" && withoutJobHash(name) === job.metadata.labels?.[jobLabel];
   const earlier = [...deleted, ...failed.map((rerun) => identityOf(rerun.failed))];
   const reruns = created.filter((job) => earlier.some((entry) => isRunOf(job, entry)));
   const adopted = changes.filter(({ action }) => action === "adopt").length;
