@@ -97,8 +97,9 @@ export function withoutClusterSecrets(stack: Stack): Stack {
 /** The stack with the stored passwords of `images.pull` that this machine lacks, for the steps that ask registries before a deployment. */
 export async function withPullPasswords(run: Run): Promise<Stack> {
   const { stack } = run;
+  const local = new LocalSecrets(stack);
   const wanted = secretsOf(stack).filter(
-    ({ key, form }) => key.startsWith("images.pull") && form === "unset" && !new LocalSecrets(stack).find(key),
+    ({ key, form }) => key.startsWith("images.pull") && form === "unset" && !local.find(key),
   );
   const store = wanted.length === 0 ? undefined : await openIfReachable(run);
   const stored = [...(store?.values ?? [])].filter(([key]) => wanted.some((secret) => secret.key === key));

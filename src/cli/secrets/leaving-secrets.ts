@@ -1,6 +1,5 @@
 import { applyOverrides } from "../../config/overrides.ts";
 import { sectionPrefix } from "../../config/stack-keys.ts";
-import { isForbidden } from "../../engine/kubernetes/kubectl.ts";
 import { valueAt } from "../../plan/util/index.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { restoreSections } from "../releases/restore-sections.ts";
@@ -8,7 +7,7 @@ import type { Run } from "../run.ts";
 import { readRunningValues } from "./running-values.ts";
 import type { Addition } from "./save-secrets.ts";
 import { type SecretKey, storeNamespaceOf } from "./secret-keys.ts";
-import { releasedSecrets, type StackStore } from "./stack-store.ts";
+import { releasedSecretsIfPermitted, type StackStore } from "./stack-store.ts";
 import { nextValue } from "./store.ts";
 
 /**
@@ -17,10 +16,7 @@ import { nextValue } from "./store.ts";
  */
 export async function leavingSecrets(run: Run, store: StackStore): Promise<Addition[]> {
   const sections = applyOverrides(run.stack.sections(), run.stack.options);
-  const releases = await releasedSecrets(store).catch((error: unknown) => {
-    if (!isForbidden(error)) throw error;
-    return [];
-  });
+  const releases = await releasedSecretsIfPermitted(store);
   const deployed = releases.findIndex(({ release }) => release.result === "deployed");
   const additions: Addition[] = [];
   for (const { release, secrets } of releases.slice(0, deployed + 1)) {

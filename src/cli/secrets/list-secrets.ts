@@ -1,10 +1,9 @@
 import { basename } from "node:path";
-import { isForbidden } from "../../engine/kubernetes/kubectl.ts";
 import { list } from "../../plan/util/index.ts";
 import type { Run } from "../run.ts";
 import { LocalSecrets } from "./local-secrets.ts";
 import { secretsOf, storeNamespaceOf } from "./secret-keys.ts";
-import { openStore, releasedSecrets } from "./stack-store.ts";
+import { openStore, releasedSecretsIfPermitted } from "./stack-store.ts";
 import { storedBy } from "./store.ts";
 
 /** A secret that users set, as `secret list --json` has it. */
@@ -27,13 +26,7 @@ export async function listValues({ stack }: Run): Promise<{ readonly value: List
   const local = new LocalSecrets(stack);
   const declared = secretsOf(stack).filter(({ form }) => form !== "plain");
   const keys = [...new Set([...declared.map(({ key }) => key), ...store.values.keys(), ...local.keys])].sort();
-  const released =
-    keys.length === 0
-      ? []
-      : await releasedSecrets(store).catch((error: unknown) => {
-          if (!isForbidden(error)) throw error;
-          return [];
-        });
+  const released = keys.length === 0 ? [] : await releasedSecretsIfPermitted(store);
   const width = Math.max(0, ...keys.map(({ length }) => length));
   return keys.map((key) => {
     const secret = declared.find((each) => each.key === key);

@@ -1,5 +1,5 @@
 import type { Config } from "../../config/parse.ts";
-import { type Kubectl, KubectlError, NoResponseError } from "../../engine/kubernetes/kubectl.ts";
+import { isForbidden, type Kubectl, KubectlError, NoResponseError } from "../../engine/kubernetes/kubectl.ts";
 import type { Stack } from "../../engine/stack-file/load-stack.ts";
 import { attempt } from "../../plan/util/index.ts";
 import { fetchKubeconfig } from "../control-plane/fetch-kubeconfig.ts";
@@ -55,11 +55,22 @@ export async function openIfReachable(run: Run): Promise<StackStore | undefined>
   }
 }
 
-/** The stored releases that can be read, the latest first, each with the secrets that it refers to. */
-export async function releasedSecrets({
-  kubectl,
-  id,
-}: StackStore): Promise<{ readonly release: Release; readonly secrets: readonly SecretKey[] }[]> {
+/** A release, with the secrets that it refers to. */
+interface ReleasedSecrets {
+  readonly release: Release;
+  readonly secrets: readonly SecretKey[];
+}
+
+/** The stored releases that can be read, the latest first. */
+export async function releasedSecrets({ kubectl, id }: StackStore): Promise<ReleasedSecrets[]> {
   const releases = (await listReleases(kubectl, id)).flatMap((object) => attempt(() => parseRelease(object)) ?? []);
   return releases.map((release) => ({ release, secrets: secretsInSections(release.config) }));
+}
+
+/** The same, but none for an account that may not list releases. */
+export function releasedSecretsIfPermitted(store: StackStore): Promise<ReleasedSecrets[]> {
+  return releasedSecrets(store).catch((error: unknown) => {
+    if (!isForbidden(error)) throw error;
+    return [];
+  });
 }
