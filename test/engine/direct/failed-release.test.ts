@@ -10,8 +10,11 @@ import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
 import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import { templateOf } from "../../../src/engine/kubernetes/live-fields.ts";
 import { planChanges } from "../../../src/engine/planner/changes.ts";
+import type { CheckedStack } from "../../../src/engine/pulumi-cli/check-stack.ts";
+import { supervise } from "../../../src/engine/pulumi-cli/supervise.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
+import type { Session } from "../../../src/engine/session/session.ts";
 import { desired, object } from "../../support/engine-objects.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 
@@ -30,7 +33,11 @@ function deployment(app: string, image: string, rollback = "release"): KubeObjec
 const imageOf = (workload: KubeObject) => templateOf(workload).spec?.containers?.[0]?.image ?? "";
 
 /** Deploys new images over old ones. Each pod is ready at once. @returns the end of the run, and the images that then run */
-async function release(before: readonly KubeObject[], after: readonly KubeObject[], isRequired = true) {
+async function release(
+  before: readonly KubeObject[],
+  after: readonly KubeObject[],
+  { isRequired = true, engine = "direct" } = {},
+) {
   const cluster = new FakeCluster([]);
   const roll = (workload: KubeObject) => {
     const { name: app, namespace = "" } = workload.metadata;
@@ -77,29 +84,50 @@ async function release(before: readonly KubeObject[], after: readonly KubeObject
     log: (line: string) => said.push(line),
     visitors: [{ service: "web", namespace: "apps", request: { port: 8000, path: "/" }, isRequired }],
   };
-  const end = await applyPlan(await planChanges(kubectl, settings.home, waves), waves, {}, settings).then(
+  const plan = await planChanges(kubectl, settings.home, waves);
+  const checked = {
+    objects: waves.flatMap(({ objects }) => objects),
+    cluster: { kubectl, home: settings.home, plan, earlier: [] },
+  };
+  const pulumiUp = () => Promise.resolve({ failure: void after.forEach(roll) });
+  const run =
+    engine === "direct"
+      ? applyPlan(plan, waves, {}, settings)
+      : supervise(settings as unknown as Session, checked as unknown as CheckedStack, pulumiUp);
+  const end = await run.then(
     () => "deployed",
     (error: Error) => error.message,
   );
   return { end, said, running: running() };
 }
 
-test("a release that only answers 500 fails with the app's log, and all of it but the database is rolled back", async () => {
-  const { end, running } = await release(
-    [deployment("web", "shop:200"), deployment("worker", "shop:200"), deployment("db", "postgres:18.1")],
-    [deployment("web", "shop:500"), deployment("worker", "shop:500"), deployment("db", "postgres:18.2")],
-  );
-  expect(end).toMatch(
-    /^the new pods of web answer GET \/ only with 500, where the old ones answered 200;.*\n {4}KeyError: 'price'\n/,
-  );
-  expect(running).toEqual(["shop:200", "shop:200", "postgres:18.2"]);
-});
+const engines = ["direct", "Pulumi"];
 
-test("a release whose port is open, but which never answers, fails and is rolled back", async () => {
-  const { end, running } = await release([deployment("web", "shop:200")], [deployment("web", "shop:none")]);
-  expect(end).toMatch(/^the new pods of web do not answer GET \/, where the old ones answered 200;.*\n {4}KeyError/);
-  expect(running).toEqual(["shop:200"]);
-});
+test.each(engines)(
+  "%s: a release that only answers 500 fails with the app's log, and all of it but the database is rolled back",
+  async (engine) => {
+    const { end, running } = await release(
+      [deployment("web", "shop:200"), deployment("worker", "shop:200"), deployment("db", "postgres:18.1")],
+      [deployment("web", "shop:500"), deployment("worker", "shop:500"), deployment("db", "postgres:18.2")],
+      { engine },
+    );
+    expect(end).toMatch(
+      /^the new pods of web answer GET \/ only with 500, where the old ones answered 200;.*\n {4}KeyError: 'price'\n/,
+    );
+    expect(running).toEqual(["shop:200", "shop:200", "postgres:18.2"]);
+  },
+);
+
+test.each(engines)(
+  "%s: a release whose port is open, but which never answers, fails and is rolled back",
+  async (engine) => {
+    const { end, running } = await release([deployment("web", "shop:200")], [deployment("web", "shop:none")], {
+      engine,
+    });
+    expect(end).toMatch(/^the new pods of web do not answer GET \/, where the old ones answered 200;.*\n {4}KeyError/);
+    expect(running).toEqual(["shop:200"]);
+  },
+);
 
 test.each([
   ["shop:none", "shop:500"],
@@ -112,8 +140,11 @@ test.each([
   });
 });
 
-test("earlier editions get a warning", async () => {
-  const { end, said } = await release([deployment("web", "shop:200")], [deployment("web", "shop:500")], false);
+test.each(engines)("%s: earlier editions get a warning", async (engine) => {
+  const { end, said } = await release([deployment("web", "shop:200")], [deployment("web", "shop:500")], {
+    isRequired: false,
+    engine,
+  });
   expect([end, said.at(-1)]).toEqual(["deployed", expect.stringMatching(/^warning: the new pods of web answer/)]);
 });
 

@@ -1,5 +1,6 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { diagnoseDuring } from "../../../src/engine/pulumi-cli/pulumi-diagnosis.ts";
+import { migrationAnnotation } from "../../../src/plan/jobs/index.ts";
 import { object } from "../../support/engine-objects.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 
@@ -27,3 +28,37 @@ test("a workload that the CLI has changed is diagnosed while it waits, and every
   expect(await reported.promise).toMatch(/^web was killed at its memory limit; raise services\.web\.resources/);
   expect(lines.map((line) => line.slice(0, 14))).toEqual(["old was killed", "web was killed"]);
 });
+
+test("only a migration that has had no running pod for ten minutes gets a deadline, which ends the CLI's wait", async () => {
+  const job = (name: string, annotations: object = { [migrationAnnotation]: "true" }) =>
+    object("Job", name, {
+      namespace: "apps",
+      metadata: { uid: name },
+      spec: { template: { metadata: { annotations } } },
+    });
+  const pod = (name: string, phase: string) =>
+    object("Pod", `${name}-1`, {
+      namespace: "apps",
+      metadata: { labels: { "batch.kubernetes.io/job-name": name } },
+      status: { phase },
+    });
+  const jobs = [job("running"), job("other", {}), job("retried"), job("unstarted")];
+  const cluster = new FakeCluster([pod("running", "Running"), pod("unstarted", "Pending")]);
+  const [minutes, patchedAt] = [[0, 9, 11], Promise.withResolvers<number>()];
+  let looks = 0;
+  const minute = () => minutes[looks - 1] ?? Infinity;
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => minute() * 60_000);
+  onTestFinished(() => clock.mockRestore());
+  const read = () => {
+    looks++;
+    cluster.put(pod("retried", minute() === 9 ? "Running" : "Failed"));
+    return Promise.resolve(jobs);
+  };
+  cluster.onWrite = () => patchedAt.resolve(minute());
+  const runCli = () => patchedAt.promise.then(() => ({ failure: "pulumi up failed" }));
+  await diagnoseDuring(runCli, read, { kubectl: cluster.kubectl, log: () => undefined });
+  expect(await patchedAt.promise).toBe(11);
+  expect(cluster.writes.map(({ args = [] }) => [...args.slice(0, 3), args.at(-1)].join(" "))).toEqual([
+    'patch job unstarted {"spec":{"activeDeadlineSeconds":600}}',
+  ]);
+}, 30_000);
