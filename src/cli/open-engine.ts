@@ -186,6 +186,7 @@ export async function openSession(run: Run, secrets: "required" | "available" = 
     awaitMigrations: (kubectl) => awaitEarlierMigrations(run, kubectl),
     services: serviceNamespaces(config),
     visitors: visitorRequests(config),
+    hidesSecrets: run.hidesSecrets,
     existing: options.existing,
     targets: options.targets ?? [],
     checkEngine: run.engine?.isUnchecked === true ? (kubectl) => refuseOtherEngine(run, kubectl) : undefined,

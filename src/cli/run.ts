@@ -33,6 +33,8 @@ export interface Run {
   readonly promotedFrom?: string;
   /** The version of each stored secret that the stack uses, by its key. */
   readonly secretVersions?: Readonly<Record<string, string>>;
+  /** Set if placeholders stand for the secrets that this account may not read. */
+  readonly hidesSecrets?: boolean;
   /** What the deployment adds to the store of secrets. */
   readonly storeChanges?: StoreChanges;
   /** Set by `apply`. */

@@ -16,3 +16,15 @@ export function fakeProgram(name: string, script: string): string {
   });
   return path;
 }
+
+/** A Pulumi CLI with an empty state. @param scripts what it runs for other commands, by their first words */
+export function fakePulumi(scripts: Readonly<Record<string, string>> = {}): void {
+  const all = {
+    "stack export": `echo '{"deployment": {}}'`,
+    "stack output": "echo '{}'",
+    "config --json": "echo '{}'",
+    ...scripts,
+  };
+  const cases = Object.entries(all).map(([words, script]) => `  "${words} "*) ${script};;`);
+  fakeProgram("pulumi", ['case "$* " in', ...cases, "esac"].join("\n"));
+}

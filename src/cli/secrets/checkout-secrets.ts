@@ -47,10 +47,8 @@ export async function chooseSecrets(run: Run, { mayHide = false } = {}): Promise
   const config = stack.config();
   const isHidden = (secret: SecretKey) =>
     store?.forbidden.includes(storeNamespaceOf(secret, config) ?? config.namespaces.apps) === true;
-  if (mayHide && declared.some(isHidden)) {
-    log("this account may not read Secrets, so the values of secrets are not compared");
-    return { ...run, stack: withValues(stack, placeholdersFor(open)) };
-  }
+  if (mayHide && declared.some(isHidden))
+    return { ...run, stack: withValues(stack, placeholdersFor(open)), hidesSecrets: true };
   const hidden = secrets.filter(isHidden).map(({ key }) => key);
   if (hidden.length > 0) log(`warning: this account may not read the stored values of ${list(hidden)}`);
   const unstored = secrets.filter((secret) => store?.values.has(secret.key) === false && !isHidden(secret));

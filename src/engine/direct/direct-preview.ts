@@ -7,7 +7,15 @@ import { findLosses, type DataLoss, lossLines } from "../inventory/data-loss.ts"
 import { isForbidden } from "../kubernetes/kubectl.ts";
 import { pulumiId } from "../runtime/objects.ts";
 import { countChanges, changeLines, previewJson, previewLines, summarize } from "../planner/report.ts";
-import { claimOf, type Evaluation, evaluate, kubectlSettings, openCluster, type Session } from "../session/session.ts";
+import {
+  claimOf,
+  type Evaluation,
+  evaluate,
+  kubectlSettings,
+  openCluster,
+  reportHiddenSecrets,
+  type Session,
+} from "../session/session.ts";
 import { ExitError } from "../../system/errors.ts";
 import { paintChange } from "../../system/terminal.ts";
 import { planReadOnly } from "./read-only-plan.ts";
@@ -50,13 +58,16 @@ async function planOf(
   if (cluster !== undefined) {
     const kubectl = await openCluster(session, cluster);
     const home = await findHome(kubectl, claimOf(session), objects);
-    const plan = await planStack(session, kubectl, home, program).catch(async (error: unknown) => {
+    const tried = await planStack(session, kubectl, home, program).catch((error: unknown) => {
       if (!isForbidden(error)) throw error;
-      session.log(
-        "this account may not try changes or read Secrets, so the API server does not check them, and neither secrets nor the reruns of jobs with secrets are compared",
-      );
-      return planReadOnly(session, await kubectlSettings(session, cluster), home, program);
+      return undefined;
     });
+    if (tried !== undefined) reportHiddenSecrets(session);
+    else
+      session.log(
+        "this account may not try changes or read Secrets, so the API server does not check the changes, and the values of secrets are not compared, nor the reruns of jobs with secrets",
+      );
+    const plan = tried ?? (await planReadOnly(session, await kubectlSettings(session, cluster), home, program));
     return { plan, losses: await findLosses(kubectl, plan) };
   }
   if (objects.length > 0)

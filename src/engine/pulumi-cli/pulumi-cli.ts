@@ -18,7 +18,7 @@ import type { KubectlTarget } from "../kubernetes/kubectl.ts";
 import { deleteFailed } from "../planner/failed-jobs.ts";
 import { describe, pulumiId } from "../runtime/objects.ts";
 import type { Registration } from "../runtime/registration.ts";
-import { evaluate, openCluster } from "../session/session.ts";
+import { evaluate, openCluster, reportHiddenSecrets } from "../session/session.ts";
 import type { Target } from "../targets.ts";
 import { type CheckedStack, checkStack } from "./check-stack.ts";
 import { type ImportFile, createImportFile, withProgramInputs } from "./import-file.ts";
@@ -115,6 +115,7 @@ async function previewWith(
     { ...session, targets },
     { access, state, isUp: false, mayBeDown: !expectsNoChange },
   );
+  reportHiddenSecrets(session);
   await reportChecks(session, checked);
   reportReruns(settings, checked);
   const plan = checked.cluster?.plan;

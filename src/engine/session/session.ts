@@ -46,6 +46,8 @@ export interface Session {
   readonly services?: ServiceNamespaces;
   /** The requests that new pods must answer if the old ones did. @default none */
   readonly visitors?: readonly VisitorRequest[];
+  /** Whether a preview has placeholders for the secrets that its account may not read. @default false */
+  readonly hidesSecrets?: boolean | undefined;
   /** Who owns existing objects that have the stack's name but no owner. @default the user is prompted */
   readonly existing?: ExistingChoice | undefined;
   /** Cluster that loads the stack's images from the local Docker. @default they are pushed to their registry */
@@ -175,4 +177,9 @@ export async function kubectlSettings({ tools, workspace }: Session, access: Kub
 
 export async function openCluster(session: Session, access: KubectlTarget): Promise<Kubectl> {
   return new Kubectl(await kubectlSettings(session, access));
+}
+
+/** Says so if a preview lacks the values of secrets. */
+export function reportHiddenSecrets({ hidesSecrets, log }: Session): void {
+  if (hidesSecrets === true) log("this account may not read Secrets, so the values of secrets are not compared");
 }

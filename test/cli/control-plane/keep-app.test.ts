@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { fakeProgram } from "../../support/fake-program.ts";
+import { fakeProgram, fakePulumi } from "../../support/fake-program.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
 import { type CommandRun, installedCopy } from "../../support/installed-copy.ts";
 import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
@@ -169,28 +169,21 @@ test("after a handover, only the hosts change; the Pulumi CLI is refused before 
   expectOutput(await run(replace, edited), "Argo CD delivers the app, so only the hosts change");
   expect([hasChangedHosts(), app()]).toEqual([true, before]);
 
-  fakePulumi();
+  recordingPulumi();
   expectOutput(await run(`${replace} --engine cli`, { hasLogin: true }), "Argo CD delivers stack live", 1);
   expect(hasChangedHosts()).toBe(false);
 });
 
-/** A Pulumi CLI with an empty state. @returns the stack file of its last `up` */
-function fakePulumi(): () => string {
+/** Installs a fake Pulumi CLI. @returns the stack file of its last `up` */
+function recordingPulumi(): () => string {
   const copy = join(temporaryDirectory(), "stack.yaml");
-  fakeProgram(
-    "pulumi",
-    `case "$1 $2" in
-  "stack export") echo '{"deployment": {}}';;
-  "stack output" | "config --json") echo '{}';;
-  "up "*) cp Pulumi.live.yaml ${copy};;
-esac`,
-  );
+  fakePulumi({ up: `cp Pulumi.live.yaml ${copy}` });
   return () => readFileSync(copy, "utf8");
 }
 
 test("the Pulumi CLI gets the app that runs, too", async () => {
   const { run } = await liveStack();
-  const deployed = fakePulumi();
+  const deployed = recordingPulumi();
   expectOutput(await run(`${replace} --engine cli`, { ...edited, hasLogin: true }), "the app stays at release 1");
   expect(deployed()).toMatch(/digest: sha256:[^]*VERSION: good[^]*quorum-run:encrypted: .*"KEY"/);
   expect(deployed()).not.toMatch(/edited|api:/);

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { fakeProgram } from "../../support/fake-program.ts";
+import { fakePulumi } from "../../support/fake-program.ts";
 import { type CommandRun, installedCopy } from "../../support/installed-copy.ts";
 import { fakeKubectl } from "../../support/served-programs.ts";
 import { broken } from "../../support/stored-cluster.ts";
@@ -200,15 +200,7 @@ test("the Pulumi CLI encrypts a new value, and gets the running one for a rollba
   await run("up", { env: local("value-1") });
   await run("up --set-secrets", { env: local("value-2"), version: "later" });
   const calls = join(temporaryDirectory(), "calls");
-  fakeProgram(
-    "pulumi",
-    `case "$1 $2" in
-  "stack export") echo '{"deployment": {}}';;
-  "stack output" | "config --json") echo '{}';;
-  "config set") echo "$5 $(cat)" >>${calls};;
-  "up "*) cat Pulumi.live.yaml >>${calls};;
-esac`,
-  );
+  fakePulumi({ "config set": `echo "$5 $(cat)" >>${calls}`, up: `cat Pulumi.live.yaml >>${calls}` });
   const clone = { secrets: { PAY_KEY: { secure: "v1:c3RhbGU=:c3RhbGU=" } }, env: { PULUMI_BACKEND_URL: "s3://state" } };
   expectOutput(await run("rollback --engine cli", clone), "rolling back to release 1");
   expect(readFileSync(calls, "utf8")).toContain(`quorum:${key} value-2\n`);
@@ -233,18 +225,28 @@ test("a deployment stops if a colleague has stored a value while it was being pr
   expect(running()).toEqual({ PAY_KEY: "value-2" });
 });
 
-test("a preview by an account that may not read the store goes on without values, and says so", async () => {
-  const { cluster, run } = await team();
-  const respond = cluster.kubectl.bind(cluster);
-  cluster.kubectl = (args, input) =>
-    input.includes("quorum-secrets-live")
-      ? {
-          code: 1,
-          text: 'Error from server (Forbidden): secrets is forbidden: User "ci" cannot get resource "secrets"\n',
-        }
-      : respond(args, input);
-  expectOutput(await run("preview"), "this account may not read Secrets, so the values of secrets are not compared");
-});
+test.each([
+  ["read Secrets", "quorum-secrets-live", ""],
+  ["try changes or read Secrets", '"Secret"', ""],
+  ["read Secrets", "quorum-secrets-live", " --engine cli"],
+])(
+  "a preview by an account that may not %s goes on without values, and says so once (%#)",
+  async (what, denied, flags) => {
+    const { cluster, run } = await team();
+    fakePulumi();
+    const respond = cluster.kubectl.bind(cluster);
+    cluster.kubectl = (args, input) =>
+      input.includes(denied)
+        ? {
+            code: 1,
+            text: 'Error from server (Forbidden): secrets is forbidden: User "ci" cannot get resource "secrets"\n',
+          }
+        : respond(args, input);
+    const result = await run(`preview${flags}`);
+    expectOutput(result, "the values of secrets are not compared");
+    expect(result.text.match(/(?<=this account may not ).*?(?=,)/g)).toEqual([what]);
+  },
+);
 
 test("a rollback refuses a value that differs from the running one, if that cannot be read", async () => {
   const { run, running } = await team();
