@@ -55,7 +55,7 @@ export function chooseRelease(
   if (before === undefined)
     throw new Error(`stack ${stack} has no deployed release before ${running}; change the stack, and run up`);
   if (appChanges(latest, before).length === 0) {
-    // Whoever has just changed a secret wants its old value back, and not older code.
+    // A user who has just changed a secret wants its old value back, and not older code.
     const secrets = secretChanges(before, latest);
     const advice =
       secrets.length === 0
