@@ -208,10 +208,11 @@ beforeAll(async () => {
   shoppers.start();
 });
 
-afterEach(() => {
+afterEach(({ task }) => {
   const answers = shoppers?.answers.slice(checkedAnswers) ?? [];
   checkedAnswers += answers.length;
-  console.log(`${answers.length} requests, at a load of ${loadavg()[0]?.toFixed(1)}`);
+  const failed = answers.filter(({ status }) => status !== 200).length;
+  console.log(`${task.name}: ${failed} of ${answers.length} requests failed, at a load of ${loadavg()[0]?.toFixed(1)}`);
   expect(answers.filter((answer) => answer.status !== 200 && !isOfBrokenRelease(answer))).toEqual([]);
 });
 
