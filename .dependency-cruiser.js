@@ -11,6 +11,7 @@ const layers = [
   "src/local",
   "src/program",
   "src/engine",
+  "src/import",
   "src/cli",
 ];
 
@@ -37,10 +38,10 @@ export default {
     {
       name: "no-cycle-of-directories",
       comment:
-        "Directories below src/plan/ or src/engine/ that import each other: move the shared code to the lower one.",
+        "Directories below src/plan/, src/engine/ or src/import/ that import each other: move the shared code to the lower one.",
       severity: "error",
       scope: "folder",
-      from: { path: "^src/(plan|engine)/" },
+      from: { path: "^src/(plan|engine|import)/" },
       to: { circular: true },
     },
     {

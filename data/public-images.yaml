@@ -5,15 +5,48 @@
 # ports are for developers. `tmp: image`: it reads its own files in /tmp. `outbound`: ports on the internet that it needs for its purpose.
 # `probes: false`: no port is open at all times. `capabilities`: file capabilities of its program, which its history may not show.
 # `portVariable`: must be set to its port, as it would choose another in a pod. `passwordLength`: the most that it accepts.
-# `needsSymbol`: it rejects a password of letters and digits, so one that is set is kept. A row also holds for the same name in another registry.
-ghcr.io/immich-app/postgres: { port: 5432, user: "999:999", data: [/var/lib/postgresql] }
+# `passwords`: the variables of a database whose values can be generated; it does not start without the first.
+# A row also holds for the same name in another registry.
+postgres: &postgres { passwords: [POSTGRES_PASSWORD] }
+pgvector/pgvector: *postgres
+postgis/postgis: *postgres
+timescale/timescaledb: *postgres
+mysql: { passwords: [MYSQL_ROOT_PASSWORD, MYSQL_PASSWORD] }
+mariadb: { passwords: [MARIADB_ROOT_PASSWORD, MYSQL_ROOT_PASSWORD, MARIADB_PASSWORD, MYSQL_PASSWORD] }
+mongo: { passwords: [MONGO_INITDB_ROOT_PASSWORD] }
+rabbitmq: { passwords: [RABBITMQ_DEFAULT_PASS] }
+ghcr.io/immich-app/postgres:
+  { port: 5432, user: "999:999", data: [/var/lib/postgresql], internal: true, passwords: [POSTGRES_PASSWORD] }
 cassandra: { port: 9042, user: "999:999", data: [/var/lib/cassandra], internal: true, memoryMiB: 4096 }
 cockroachdb/cockroach: { internal: true }
 influxdb: { port: 8086, user: "1000:1000", data: [/var/lib/influxdb2, /etc/influxdb2] }
 mcr.microsoft.com/mssql/server:
-  { port: 1433, data: [/var/opt/mssql], memoryMiB: 2000, internal: true, capabilities: [NET_BIND_SERVICE] }
-gvenzl/oracle-xe: { port: 1521, data: [/opt/oracle/oradata], internal: true, memoryMiB: 3072, passwordLength: 30 }
-gvenzl/oracle-free: { port: 1521, data: [/opt/oracle/oradata], internal: true, memoryMiB: 3072, passwordLength: 30 }
+  {
+    port: 1433,
+    data: [/var/opt/mssql],
+    memoryMiB: 2000,
+    internal: true,
+    capabilities: [NET_BIND_SERVICE],
+    passwords: [MSSQL_SA_PASSWORD, SA_PASSWORD],
+  }
+gvenzl/oracle-xe:
+  {
+    port: 1521,
+    data: [/opt/oracle/oradata],
+    internal: true,
+    memoryMiB: 3072,
+    passwords: [ORACLE_PASSWORD, APP_USER_PASSWORD],
+    passwordLength: 30,
+  }
+gvenzl/oracle-free:
+  {
+    port: 1521,
+    data: [/opt/oracle/oradata],
+    internal: true,
+    memoryMiB: 3072,
+    passwords: [ORACLE_PASSWORD, APP_USER_PASSWORD],
+    passwordLength: 30,
+  }
 apache/kafka: { memoryMiB: 1536 }
 eclipse-mosquitto: { user: any, port: 1883 }
 minio/minio: { port: 9000, user: any, data: [/data] }
@@ -176,11 +209,11 @@ ollama/ollama: { port: 11434, data: [/root/.ollama], outbound: [443], memoryMiB:
 ghcr.io/open-webui/open-webui: { port: 8080, user: root, data: [/app/backend/data], memoryMiB: 2048 }
 ghcr.io/danny-avila/librechat: { user: any, data: [/app/uploads], writable: [/app/logs] }
 twentycrm/twenty: { port: 3000 }
-elasticsearch: { memoryMiB: 2048 }
-docker.elastic.co/elasticsearch/elasticsearch: { memoryMiB: 2048 }
-opensearchproject/opensearch: { memoryMiB: 2048, internal: true, port: 9200, needsSymbol: true }
-public.ecr.aws/zinclabs/openobserve: { port: 5080, needsSymbol: true }
-openobserve/openobserve: { port: 5080, needsSymbol: true }
+elasticsearch: { memoryMiB: 2048, passwords: [ELASTIC_PASSWORD] }
+docker.elastic.co/elasticsearch/elasticsearch: { memoryMiB: 2048, passwords: [ELASTIC_PASSWORD] }
+opensearchproject/opensearch: { memoryMiB: 2048, internal: true, port: 9200 }
+public.ecr.aws/zinclabs/openobserve: { port: 5080 }
+openobserve/openobserve: { port: 5080 }
 logstash: { memoryMiB: 2048, port: 9600 }
 docker.elastic.co/logstash/logstash: { memoryMiB: 2048, port: 9600 }
 kibana: { memoryMiB: 2048 }
@@ -192,7 +225,10 @@ apache/airflow: { memoryMiB: 4096 }
 scylladb/scylla: { internal: true }
 quay.io/coreos/etcd: { internal: true, port: 2379 }
 zookeeper: { internal: true, port: 2181 }
-redis/redis-stack-server: { internal: true }
+redis/redis-stack-server: { internal: true, port: 6379 }
+redis/redis-stack: { internal: true, port: 6379 }
+pgautoupgrade/pgautoupgrade: { internal: true, port: 5432, data: [/var/lib/postgresql], passwords: [POSTGRES_PASSWORD] }
+mysql/mysql-server: { internal: true, port: 3306, data: [/var/lib/mysql] }
 ghcr.io/immich-app/immich-machine-learning: { port: 3003, outbound: [443], memoryMiB: 4096 }
 guacamole/guacd: { port: 4822 }
 mcr.microsoft.com/azure-sql-edge: { port: 1433, internal: true, memoryMiB: 2000 }

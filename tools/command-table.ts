@@ -16,7 +16,7 @@ export const maintainerCommands = {
     group: "maintainers",
     summary: "run the benchmarks",
     words: [
-      "[render|delivery|cluster|control-plane|host-loss|etcd|database|mesh|monitoring|idle|nodes|start|dev|status|library|package|pulumi]",
+      "[render|delivery|cluster|control-plane|host-loss|etcd|database|mesh|monitoring|idle|nodes|start|dev|status|library|package|import|pulumi]",
     ],
     options: ["rounds", "most", "cold", "published"],
     load: async () => (await import("./bench/run-benchmarks.ts")).main,

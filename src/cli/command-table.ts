@@ -56,14 +56,14 @@ export const commands: Readonly<Record<string, Command>> = {
     group: "everyday",
     summary: "make this directory a project, with a stack for its Compose file or Dockerfile",
     words: ["[STACK]"],
-    options: ["from", "context", "registry", "local", "profile", "env-file", "github"],
+    options: ["from", "context", "registry", "local", "service", "build-stage", "profile", "env-file", "github"],
     load: async () => (await import("./commands/init.ts")).init,
   },
   new: {
     group: "everyday",
     summary: "create a stack file, from another stack, a Compose file, manifests or scratch",
     words: ["STACK"],
-    options: ["from", "context", "registry", "local", "profile", "env-file"],
+    options: ["from", "context", "registry", "local", "service", "build-stage", "profile", "env-file"],
     load: async () => (await import("./commands/new.ts")).newStack,
   },
   inspect: {

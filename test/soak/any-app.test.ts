@@ -20,9 +20,9 @@ const counter = {
 
 beforeAll(async () => {
   await ensureImages(["busybox", "node"], console.log);
-  expect(await own.create()).toContain("no one is notified yet");
+  expect(await own.create()).toContain("no one is notified of alerts yet");
   await monitoring.install(`http://visitor.${observed.namespace}.svc:8080/alerts`);
-  expect(await observed.create()).toContain("the cluster's Prometheus gets alerts");
+  expect(await observed.create()).toContain("the cluster's Prometheus gets the alerts");
   await monitoring.limitTo([observed.namespace, `${observed.namespace}-monitoring`]);
 });
 afterAll(() => Promise.all([own.remove(), observed.remove()]).finally(() => monitoring.remove()));

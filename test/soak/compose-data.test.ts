@@ -1,20 +1,20 @@
 import { createReadStream, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { tarOf } from "../../src/cli/bundle/tar.ts";
 import { newStack } from "../../src/cli/commands/new.ts";
-import { readImages } from "../../src/cli/new/images/read-images.ts";
+import { readImages } from "../../src/import/images/read-images.ts";
 import { debianLayer } from "../../src/local/debian-layer.ts";
-import { machinePlatform } from "../../src/roots/platform.ts";
 import { registryPort } from "../../src/local/local-registry.ts";
 import { fetchFromCondaForge } from "../../src/local/toolchain/conda-forge.ts";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { createLayer, putImage } from "../../src/oci/build-image.ts";
 import { Repository } from "../../src/oci/repository.ts";
-import { eventually, kubectl, shell, succeed } from "../e2e/support/quorum.ts";
-import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
+import { machinePlatform } from "../../src/roots/platform.ts";
 import { projectRoot, stateDir } from "../../src/system/paths.ts";
+import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
+import { eventually, kubectl, shell, succeed } from "../e2e/support/quorum.ts";
 
 const stack = "notes";
 const registry = `localhost:${registryPort}`;
@@ -130,14 +130,13 @@ afterAll(async () => {
 it("an app with web, worker, database, cache and object store runs without an edit, with its old data", async () => {
   // The local registry answers for the public ones.
   const open = (_registry: string, path: string) => Promise.resolve(new Repository(registry, path));
-  let message = "";
-  const output = vi.spyOn(process.stdout, "write").mockImplementation((text) => Boolean((message += String(text))));
   await newStack([stack, "--from", directory], undefined, (expected, sources) =>
     readImages(expected, { ...sources, open }),
-  ).finally(() => output.mockRestore());
+  );
+  const message = readFileSync(written[0] ?? "", "utf8");
   await succeed(["preview", "--stack", stack], kube);
   await succeed(["up", "--stack", stack, "--timeout", "1200"], kube);
-  const fills = [...message.matchAll(/npx quorum fill (.*)/g)].map(([, words = ""]) => words.split(" "));
+  const fills = [...message.matchAll(/npx quorum fill (--stack.*)/g)].map(([, words = ""]) => words.split(" "));
   expect(fills, message).toHaveLength(3);
   for (const words of fills) await succeed(["fill", ...words, "--overwrite", "--yes", "--timeout", "900"], kube);
 

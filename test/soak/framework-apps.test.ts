@@ -8,6 +8,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { gunzipSync } from "node:zlib";
 import { DatabaseSync } from "node:sqlite";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { parseDocument } from "yaml";
 import { gateway } from "../e2e/support/restic-server.ts";
 import { registryPort } from "../../src/local/local-registry.ts";
 import { Repository } from "../../src/oci/repository.ts";
@@ -27,7 +28,16 @@ interface FrameworkApp {
   readonly generate?: string;
   /** What its developers add. */
   readonly files: Readonly<Record<string, string>>;
+  /** What a comment of the stack file asks for: its words, and the item to add at a path below `config`. */
+  readonly edit?: { readonly comment: string; readonly path: readonly string[]; readonly value: unknown };
 }
+
+/** The files of mounted code belong to root, and the server switches to this user. */
+const chown = (service: string, user: string, directory: string): NonNullable<FrameworkApp["edit"]> => ({
+  comment: "also append: RUN chown -R USER DIRECTORY",
+  path: ["quorum:images", "builds", service, "append", "1"],
+  value: `RUN chown -R ${user} ${directory}`,
+});
 
 const database = `  db:
     image: postgres:15
@@ -118,6 +128,7 @@ ${database}`,
 
 const slim: FrameworkApp = {
   name: "slim",
+  edit: chown("slim", "www-data", "/var/www/html"),
   port: 9473,
   base: () =>
     putBase(
@@ -292,7 +303,7 @@ beforeAll(async () => {
 afterAll(() => repositories.forEach((user) => user.remove()));
 
 /** Deploys the app from its own repository, and writes and reads a row through it. */
-async function expectToRun({ name, port, base, files }: FrameworkApp, env = {}, flags = "") {
+async function expectToRun({ name, port, base, files, edit }: FrameworkApp, env = {}, flags = "") {
   await Promise.all([ensureOfficialImages(["postgres"], console.log), base?.()]);
   const user = repositories.get(name) ?? expect.unreachable();
   user.env = env;
@@ -305,7 +316,15 @@ async function expectToRun({ name, port, base, files }: FrameworkApp, env = {}, 
     ]);
   }, 600_000);
   user.write(files);
-  const output = await user.shell(`exec 2>&1; npx --no quorum init ${flags}; npx --no quorum up`);
+  let output = await user.shell(`npx --no quorum init ${flags} 2>&1`);
+  if (edit !== undefined) {
+    const text = user.read("Pulumi.dev.yaml");
+    expect(text.replace(/\n *# {3}/g, " ")).toContain(edit.comment);
+    const document = parseDocument(text);
+    document.setIn(["config", ...edit.path], edit.value);
+    user.write({ "Pulumi.dev.yaml": String(document) });
+  }
+  output += await user.shell("npx --no quorum up 2>&1");
   console.log(output);
 
   const url = `http://localhost:${port}/notes`;
@@ -315,7 +334,7 @@ async function expectToRun({ name, port, base, files }: FrameworkApp, env = {}, 
   return { user, output };
 }
 
-test.each(apps)("$name runs after init and up, and keeps a row", async (app) => {
+test.each(apps)("$name runs after init and up, with at most the edit of a comment, and keeps a row", async (app) => {
   await expectToRun(app);
 });
 
@@ -339,14 +358,21 @@ test("flask is built with a secret, which is in no layer, history, log or state"
   expect(layersWith(token)).toBe(0);
 });
 
-test("a Dockerfile runs as its README says, keeps its file in a new pod, and reaches only web ports outside", async () => {
+test("a Dockerfile runs as its image says, keeps its file in a new pod, and reaches only web ports outside", async () => {
   const servers = [80, 9477].map((port) =>
     createServer((_, response) => response.end("rates")).listen(port, gateway()),
   );
   onTestFinished(() => servers.forEach((server) => server.close()));
   const files = {
-    "README.md": "docker run -d -p 9476:9476 -e HEADING=notes: -v $HOME/notes:/srv/notes documented 9476",
-    Dockerfile: 'FROM node:24-slim\nRUN mkdir /srv/notes\nCOPY main.cjs /srv/\nENTRYPOINT ["node", "/srv/main.cjs"]\n',
+    "README.md": "docker run -d -p 9476:9476 -e HEADING=demo: documented",
+    Dockerfile: `FROM node:24-slim
+RUN mkdir /srv/notes
+COPY main.cjs /srv/
+VOLUME /srv/notes
+ENV HEADING=notes:
+EXPOSE 9476
+ENTRYPOINT ["node", "/srv/main.cjs", "9476"]
+`,
     "main.cjs": `const fs = require("fs");
 require("http").createServer(async (request, response) => {
   const [, path, port] = request.url.split("/");
@@ -397,17 +423,15 @@ volumes: { static: null }
   await expectToRun({ name: "mounted", port: 9478, files });
 });
 
-test("code and pages that only mounts provide are built into images, and committed data fill a volume once", async () => {
+test("code and pages that only mounts provide are built into images, and a directory of data becomes a volume", async () => {
   await ensureOfficialImages(["nginx"], console.log);
   const binary = "\0icon";
   const files = {
-    "data/notes": "notes:",
+    "data/.gitkeep": "",
     "api/main.cjs": `const fs = require("fs");
-fs.writeFileSync("cache", "");
-fs.writeFileSync("public/uploads/new.txt", "uploaded");
 require("http").createServer(async (request, response) => {
   fs.appendFileSync("/data/notes", new URLSearchParams(await require("stream/consumers").text(request)).get("text") ?? "");
-  response.end(fs.readFileSync("/data/notes"));
+  response.end("notes:" + fs.readFileSync("/data/notes"));
 }).listen(3000);
 `,
     "proxy/icon.ico": binary,
@@ -432,17 +456,16 @@ net.createServer((client) => require("stream").pipeline(client, net.connect(3000
   };
   const user = repositories.get("seeded") ?? expect.unreachable();
   user.write(files);
-  await user.shell("git add data");
+  await user.shell("git add data api proxy compose.yaml");
   await expectToRun({ name: "seeded", port: 9485, files });
 
   await answerAt("http://localhost:9486/", "the page");
   expect(await (await fetch("http://localhost:9486/public/uploads/icon.ico")).text()).toBe(binary);
-  await answerAt("http://localhost:9486/public/uploads/new.txt", "uploaded");
   await kubectl(["delete", "pods", "-n", "seeded-dev", "-l", "app=api"]);
   await answerAt("http://localhost:9485/notes", "notes:first");
 });
 
-test("a user that root switches to writes to mounted code, behind nginx, next to a slow service, a worker and one that is off", async () => {
+test("a user that root switches to writes to mounted code, behind nginx, next to a slow service, a worker and one that is not chosen", async () => {
   await ensureOfficialImages(["nginx"], console.log);
   const files = {
     "site.conf": "server { listen 80; location / { proxy_pass http://web:3000; } }\n",
@@ -468,7 +491,11 @@ require("http").createServer(async (request, response) => {
   cache: { image: "postgres:15", entrypoint: [echo, off], ports: ["5432"] }
 `,
   };
-  await expectToRun({ name: "tolerated", port: 9487, files });
+  await expectToRun(
+    { name: "tolerated", port: 9487, files, edit: chown("web", "1337", "/srv") },
+    {},
+    "--service proxy,web,slow,worker",
+  );
 
   // A liveness probe would have failed three times.
   await pause(30_000);
@@ -477,11 +504,10 @@ require("http").createServer(async (request, response) => {
   expect(events).not.toContain("Liveness");
 });
 
-test("SQLite among mounted code keeps its rows in a new pod and takes those of fill, behind a socket in a shared /tmp", async () => {
+test("SQLite in the volume that a comment asks for keeps its rows in a new pod and takes those of fill, behind a socket in a shared /tmp", async () => {
   const files = {
-    Dockerfile: 'FROM node:24-slim\nWORKDIR /srv\nRUN true\nCOPY *.cjs *.db ./\nCMD ["node", "main.cjs"]\n',
-    "notes.db": "",
-    "main.cjs": `const db = new (require("node:sqlite").DatabaseSync)("notes.db");
+    Dockerfile: 'FROM node:24-slim\nWORKDIR /srv\nRUN true\nCOPY *.cjs ./\nCMD ["node", "main.cjs"]\n',
+    "main.cjs": `const db = new (require("node:sqlite").DatabaseSync)("store/notes.db");
 db.exec("PRAGMA journal_mode = WAL; CREATE TABLE IF NOT EXISTS notes (text)");
 require("fs").rmSync("/tmp/app.sock", { force: true });
 require("http").createServer(async (request, response) => {
@@ -499,7 +525,12 @@ net.createServer((client) => require("stream").pipeline(client, net.connect("/tm
 volumes: { socket: null }
 `,
   };
-  const { user } = await expectToRun({ name: "sqlite", port: 9479, files });
+  const edit = {
+    comment: "for uploads or SQLite, add: volumes: { data: { mountPath: DIRECTORY, storageGiB: 10 } }",
+    path: ["quorum:services", "app", "volumes", "data"],
+    value: { mountPath: "/srv/store", storageGiB: 10 },
+  };
+  const { user } = await expectToRun({ name: "sqlite", port: 9479, files, edit });
 
   await kubectl(["delete", "pods", "-n", "sqlite-dev-baseline", "-l", "app=app"]);
   await answerAt("http://localhost:9479/notes", "notes:first");
@@ -508,7 +539,7 @@ volumes: { socket: null }
   const saved = new DatabaseSync(join(user.directory, "saved/notes.db"));
   saved.exec("CREATE TABLE notes (text); INSERT INTO notes VALUES ('saved')");
   saved.close();
-  await user.shell("npx --no quorum fill app/sqlite saved --overwrite --yes");
+  await user.shell("npx --no quorum fill app/data saved --overwrite --yes");
   await answerAt("http://localhost:9479/notes", "notes:saved");
 });
 
@@ -554,18 +585,23 @@ require("http").createServer(async (request, response) => {
     command: [sh, -c, "exec node /main.cjs $$((9481 + $$(echo 1)))"]
     ports: ["9482:9482"]
     expose: ["9484"]
-  second: { build: ., env_file: .env, command: node /main.cjs 9484, ports: ["9484:9484"], depends_on: [hosted] }
+  second: { build: ., env_file: .env, command: [node, -e, "require('http').createServer((_, response) => response.end('second')).listen(9484)"], ports: ["9484:9484"], depends_on: [hosted] }
   worker:
     build: worker
     command: [node, -e, "process.on('SIGTERM', process.exit); setInterval(() => {}, 1000)"]
     healthcheck: { test: [CMD, node, --version] }
 `,
   };
-  const { user, output } = await expectToRun({ name: "hosted", port: 9482, files });
+  const edit = {
+    comment: "add to outbound: { subnet: ADDRESS/32, port: 9483 }",
+    path: ["quorum:services", "hosted", "outbound", "2"],
+    value: { subnet: `${gateway()}/32`, port: 9483 },
+  };
+  const { user, output } = await expectToRun({ name: "hosted", port: 9482, files, edit });
   expect(output + readFileSync(join(user.directory, "Pulumi.dev.yaml"), "utf8")).not.toContain(password);
 
   // The older load balancer does not take the port that its service only has inside.
-  await answerAt("http://localhost:9484/notes", "notes:");
+  await answerAt("http://localhost:9484/notes", "second");
   // Longer than three failed checks for liveness.
   await pause(30_000);
   const restarts = "jsonpath={.items[*].status.containerStatuses[*].restartCount}";

@@ -103,7 +103,7 @@ async function benchUp(project: string, rounds: number): Promise<Row[]> {
 }
 
 /** @param aim the maximum of quorum's time, as a multiple of the peer's */
-async function compare(
+export async function compare(
   what: string,
   command: MeasuredCommand,
   peer: readonly [string, MeasuredCommand],

@@ -17,6 +17,7 @@ import { benchLibrary } from "./library.ts";
 import { benchMesh } from "./mesh.ts";
 import { benchMonitoring } from "./monitoring.ts";
 import { benchNodes } from "./nodes.ts";
+import { benchImport } from "./import.ts";
 import { benchPackage } from "./package.ts";
 import { benchPulumi } from "./pulumi-checks.ts";
 import { benchDir } from "./bench-paths.ts";
@@ -44,6 +45,7 @@ const withoutPeers: Readonly<Record<string, (options: Requested & BenchOptions) 
   status: benchStatus,
   library: () => benchLibrary(log),
   package: benchPackage,
+  import: benchImport,
   pulumi: benchPulumi,
 };
 

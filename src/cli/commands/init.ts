@@ -2,20 +2,26 @@ import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join, relative } from "node:path";
 import { readTextFile } from "../../config/text-file.ts";
+import { shellVariables } from "../../import/compose/project-variables.ts";
+import {
+  candidatesIn,
+  composeNames,
+  findCompose,
+  isDockerfileName,
+  singleSource,
+  someOf,
+} from "../../import/sources/find-compose.ts";
+import { openSource } from "../../import/sources/sources.ts";
+import { installWarnings, keepOutOfGit } from "../../import/stack/ignore-files.ts";
+import { localCluster } from "../../import/stack/local-cluster.ts";
 import { readKubeconfig } from "../../local/tool-clusters.ts";
 import { list, parseYaml, valueAt } from "../../plan/util/index.ts";
 import { thisMachine, unsupportedReasons } from "../../system/machine-facts.ts";
 import { installedPackage, nearestWith } from "../../system/package-manager.ts";
 import { packageRoot } from "../../system/paths.ts";
 import { flagsOf } from "../ci/run-quorum.ts";
-import { installWarnings, keepOutOfGit } from "../init/ignore-files.ts";
 import { writeProject } from "../init/project-files.ts";
 import { writeWorkflows } from "../init/workflows.ts";
-import { localCluster } from "../new/local-cluster.ts";
-import { composeNames } from "../new/compose/find-compose.ts";
-import { shellVariables } from "../new/compose/project-variables.ts";
-import { candidatesIn, choiceNote, hasCompose, obviousIn, openSource } from "../new/sources.ts";
-import { isDockerfileName } from "../new/source-files.ts";
 import { type Options, readWords } from "../options/options.ts";
 import { workingDirectory } from "../options/user-path.ts";
 import { printLine } from "../output.ts";
@@ -29,9 +35,10 @@ export async function init(argv: string[]): Promise<number> {
     throw new Error(
       `init is for a directory in which quorum is installed, and ${project} is none; run npm install -D quorum-VERSION.tgz in your app's repository, or add a stack to a checkout with npx quorum new STACK`,
     );
-  const from = options.sources ?? findApp(project, stack);
+  const from = options.sources ?? findApp(project);
   // Fails before anything is written.
-  if (from !== undefined) openSource(from, project, shellVariables(), options["env-file"], stack);
+  if (from !== undefined)
+    openSource(from, { root: project, shell: shellVariables(), envFiles: options["env-file"], stack });
   for (const line of [...writeProject(project), ...(await keepOutOfGit(project))]) printLine(line);
 
   const stacks = readdirSync(project).filter((name) => /^Pulumi\..+\.yaml$/.test(name));
@@ -43,7 +50,7 @@ export async function init(argv: string[]): Promise<number> {
     const reason =
       found.length === 0
         ? "no Compose file or Dockerfile was found"
-        : `there are several apps or variants, such as ${list(found)}`;
+        : `there is no single source among ${someOf(found)}`;
     const together =
       found.length > 1 && found.every(isDockerfileName) ? "; repeat --from for each part of one app" : "";
     printLine(`${reason}; create a stack with npx quorum new ${stack} --from PATH${together}`);
@@ -62,16 +69,15 @@ export async function init(argv: string[]): Promise<number> {
 }
 
 /** The nearest directory of this repository with a Compose file or a Dockerfile; outside Git, this one or its parent. */
-function findApp(project: string, stack: string): string | undefined {
-  if (hasCompose(project, shellVariables())) return project;
+function findApp(project: string): string | undefined {
+  if (findCompose(project, { shell: shellVariables(), stack: "" }).paths.length > 0) return project;
   const found = nearestWith(project, [...composeNames, "Dockerfile"]);
   const repository = nearestWith(project, [".git"]);
   const top = repository ?? join(project, "..");
   if (found !== undefined && !relative(top, found).startsWith("..")) return found;
   // Outside Git, the parent may have unrelated projects.
   const directory = repository ?? project;
-  const file = obviousIn(directory, stack);
-  if (file !== undefined) printLine(choiceNote(file));
+  const file = singleSource(candidatesIn(directory));
   return file && join(directory, file);
 }
 
@@ -79,7 +85,7 @@ function findApp(project: string, stack: string): string | undefined {
 async function flagsOfNew(
   project: string,
   sources: readonly string[],
-  { context, registry, profiles, local, "env-file": envFiles = [] }: Options,
+  { context, registry, profiles, local, service = [], "build-stage": stages = [], "env-file": envFiles = [] }: Options,
 ): Promise<string[]> {
   const hasCluster = async () =>
     (context ?? registry ?? (await localCluster()) ?? ((await readKubeconfig())["current-context"] || undefined)) !==
@@ -88,7 +94,8 @@ async function flagsOfNew(
   const flags = [
     ...sources.flatMap((from) => flagsOf({ from: relative(project, from) || "." })),
     ...envFiles.flatMap((file) => flagsOf({ "env-file": relative(project, file) })),
-    ...flagsOf({ context, registry, profile: profiles.join() || undefined }),
+    ...stages.flatMap((stage) => flagsOf({ "build-stage": stage })),
+    ...flagsOf({ service: service.join() || undefined, context, registry, profile: profiles.join() || undefined }),
   ];
   return isLocal ? [...flags, "--local"] : flags;
 }

@@ -5,13 +5,13 @@ import { isLocal } from "../../config/checks.ts";
 import type { Config } from "../../config/parse.ts";
 import { loadStack, Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { stackFile } from "../../engine/stack-file/read-stack.ts";
+import type { ClusterChoice } from "../../import/stack/cluster-choice.ts";
+import { keepOutOfBuilds } from "../../import/stack/ignore-files.ts";
+import { type localCluster, newLocalCluster } from "../../import/stack/local-cluster.ts";
+import { stackText } from "../../import/stack/stack-file-text.ts";
 import { readKubeconfig } from "../../local/tool-clusters.ts";
 import { attempt, indent, list } from "../../plan/util/index.ts";
 import { inspectStack } from "../commands/inspect.ts";
-import { keepOutOfBuilds } from "../init/ignore-files.ts";
-import { type localCluster, newLocalCluster } from "../new/local-cluster.ts";
-import type { ClusterChoice } from "../new/new-stack.ts";
-import { stackText } from "../new/stack-file-text.ts";
 import { stackNames } from "../options/choose-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { resolveUserPath } from "../options/user-path.ts";
@@ -24,7 +24,8 @@ import { stillNeeded } from "./still-needed.ts";
  *
  * @throws if it is a stack file that the project does not have, or comes with options for an app
  */
-export function extendedStack({ sources = [], profiles, "env-file": envFiles = [] }: Options): string | undefined {
+export function extendedStack(options: Options): string | undefined {
+  const { sources = [], profiles, service = [], "build-stage": stages = [], "env-file": envFiles = [] } = options;
   const stacks = stackNames(workspace.root);
   const [name] = sources.flatMap((path) => {
     const ofFile = /^Pulumi\.(.+)\.yaml$/.exec(basename(path))?.[1];
@@ -33,9 +34,9 @@ export function extendedStack({ sources = [], profiles, "env-file": envFiles = [
     const fix = stacks.length === 0 ? "create the first from an app's files" : `use ${list(stacks, "or")}`;
     throw new Error(`--from is ${path}, but that is no stack of this project; ${fix}`);
   });
-  if (name !== undefined && sources.length + profiles.length + envFiles.length > 1)
+  if (name !== undefined && [sources, profiles, service, stages, envFiles].flat().length > 1)
     throw new Error(
-      `--from names the stack ${name}, which has the whole app; remove any other --from, --profile and --env-file`,
+      `--from names the stack ${name}, which has the whole app; remove any other --from, --service, --build-stage, --profile and --env-file`,
     );
   return name;
 }

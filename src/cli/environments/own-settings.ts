@@ -8,14 +8,14 @@ import type { Config } from "../../config/parse.ts";
 import { readStackFile } from "../../config/stack-file.ts";
 import { withPrefixes } from "../../config/stack-keys.ts";
 import type { StackSource } from "../../engine/stack-file/read-stack.ts";
+import { labelOf } from "../../import/project/label-names.ts";
+import type { ClusterChoice } from "../../import/stack/cluster-choice.ts";
 import { registryPort } from "../../local/local-registry.ts";
 import { isToolContext } from "../../local/tool-clusters.ts";
 import { sharesAddresses } from "../../plan/cluster/index.ts";
 import { alertSilence } from "../../plan/monitoring/rules/index.ts";
 import { platformProblems } from "../../plan/platform/index.ts";
 import { isMapping, listOf, mapOf, present, type Problem, stringsIn, valueAt } from "../../plan/util/index.ts";
-import { labelOf } from "../new/label-names.ts";
-import type { ClusterChoice } from "../new/new-stack.ts";
 import { secretsInSections } from "../secrets/secret-keys.ts";
 
 type Sections = Readonly<Record<string, unknown>>;

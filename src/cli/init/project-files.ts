@@ -3,10 +3,10 @@ import { basename, dirname, join } from "node:path";
 import { stringify } from "yaml";
 import { programFile } from "../../engine/stack-file/entry-point.ts";
 import { newOwner } from "../../engine/stack-file/owner.ts";
+import { labelOf } from "../../import/project/label-names.ts";
 import { attempt } from "../../plan/util/index.ts";
 import { readJsonFile } from "../../system/files.ts";
 import { installedPackage, nearestWith } from "../../system/package-manager.ts";
-import { labelOf } from "../new/label-names.ts";
 
 /** Pulumi imports the program if the nearest package.json has `"type": "module"`, and otherwise requires it. JavaScript runs on Node 20. */
 const programs = {

@@ -185,6 +185,18 @@ export const optionTable = {
     value: "NAME,…",
     help: "profiles of the Compose file to include (default: COMPOSE_PROFILES)",
   },
+  service: {
+    type: "string",
+    multiple: true,
+    value: "NAME,…",
+    help: "services of the Compose file to deploy (default: a terminal asks; else those that Compose would start)",
+  },
+  "build-stage": {
+    type: "string",
+    multiple: true,
+    value: "[SERVICE=]STAGE",
+    help: "stage of the Dockerfiles to build, or of one service's (default: a terminal asks; else the Compose file's target)",
+  },
   snapshot: { type: "string", value: "ID", help: "with restore: the snapshot (default: the latest)" },
   into: { type: "string", value: "CLAIM", help: "with restore: a different PersistentVolumeClaim as the target" },
   "with-secrets": {

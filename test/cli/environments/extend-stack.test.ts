@@ -3,12 +3,12 @@ import { join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { ownSettings } from "../../../src/cli/environments/own-settings.ts";
-import type { ClusterChoice } from "../../../src/cli/new/new-stack.ts";
-import { stackText } from "../../../src/cli/new/stack-file-text.ts";
 import { imageCatalog } from "../../../src/config/catalog.ts";
 import type { Config } from "../../../src/config/parse.ts";
 import { parseValues } from "../../../src/engine/stack-file/load-stack.ts";
 import { readStack, readStackSource } from "../../../src/engine/stack-file/read-stack.ts";
+import type { ClusterChoice } from "../../../src/import/stack/cluster-choice.ts";
+import { stackText } from "../../../src/import/stack/stack-file-text.ts";
 import { catalogRelease } from "../../../src/plan/images/index.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
@@ -94,7 +94,10 @@ describe("new --from STACK", { timeout: 120_000 }, () => {
       "--from Pulumi.deb.yaml --context eks",
       "--from is Pulumi.deb.yaml, but that is no stack of this project; use dev",
     ],
-    ["--from dev --from Dockerfile --context eks", "remove any other --from, --profile and --env-file"],
+    [
+      "--from dev --from Dockerfile --context eks",
+      "remove any other --from, --service, --build-stage, --profile and --env-file",
+    ],
     [
       "--from dev --context eks --registry https://x/",
       "Pulumi.prod.yaml is not written, as it cannot extend Pulumi.dev.yaml",

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { imageCatalog } from "../../../src/config/catalog.ts";
 import { imagesIn } from "../../../src/cli/images/stack-digests.ts";
-import { stackText } from "../../../src/cli/new/stack-file-text.ts";
+import { stackText } from "../../../src/import/stack/stack-file-text.ts";
 import { packageRoot } from "../../../src/system/paths.ts";
-import { publicImages } from "../new/public-images.ts";
+import { publicImages } from "../../import/public-images.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 interface Manager {
@@ -43,7 +43,7 @@ it("Renovate reads stack files, and no other file", () => {
 it("its pattern uses only syntax that RE2 supports", () => expect(matchStrings[0]).not.toMatch(/\(\?<?[=!]|\\[1-9k]/));
 
 it("it finds the third-party images of the examples, and no built one", () => {
-  const files = globSync(["Pulumi.{dev,kind,mesh,prod}.yaml", "test/cli/new/stacks/*.yaml"], { cwd: packageRoot });
+  const files = globSync(["Pulumi.{dev,kind,mesh,prod}.yaml", "test/import/stacks/*.yaml"], { cwd: packageRoot });
   const counts = files.map((file) => expectAllImages(join(packageRoot, file)));
   expect(Math.max(...counts)).toBeGreaterThan(2);
 });

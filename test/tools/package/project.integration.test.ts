@@ -49,7 +49,7 @@ describe("init", () => {
     expect(await shop.shell("node $QUORUM diff --base HEAD")).toContain("MODE");
   });
 
-  test("finds the only Dockerfile in a subdirectory, and creates the .env that it copies", async () => {
+  test("finds the only Dockerfile in a subdirectory, and names the .env that it copies", async () => {
     const files = {
       "docker/Dockerfile": "FROM scratch\nCOPY server .env /\nEXPOSE 80\n",
       server: "",
@@ -58,7 +58,7 @@ describe("init", () => {
     const shop = await repository("shop", files);
     await shop.shell(init);
     expect(shop.read("Pulumi.dev.yaml")).toContain('context: ".", dockerfile: docker/Dockerfile');
-    expect(shop.read(".env")).toBe("SPEED=slow\n");
+    expect(shop.read("Pulumi.dev.yaml")).toMatch(/lists SPEED;[^]*copies .env, which does not exist/);
     expect(shop.read(".dockerignore")).not.toContain(".env");
   });
 
@@ -72,14 +72,45 @@ describe("init", () => {
     };
     const shop = await repository("shop", files, "deploy");
     await shop.shell(`cd deploy && ${init} --env-file ../live.env`);
-    expect(shop.read("deploy/Pulumi.dev.yaml")).toContain("SPEED: live");
+    expect(shop.read("deploy/.quorum/secrets.dev.yaml")).toContain("SPEED: live");
     expect(shop.read("web/.dockerignore")).toBe(".env\n");
     expect(shop.read("deploy/.quorum/secrets.dev.yaml")).toContain("from-the-shop-4711");
   });
 
+  test("takes the choice of services and stage, and says at most twelve lines of a web app with a worker and a database", async () => {
+    const app = {
+      build: { context: ".", target: "dev" },
+      volumes: [".:/app"],
+      env_file: "local.env",
+      depends_on: ["db"],
+    };
+    const services = {
+      web: { ...app, ports: ["8000:8000"] },
+      worker: { ...app, command: "work" },
+      db: { image: "127.0.0.1:1/postgres:18", volumes: ["db:/var/lib/postgresql"] },
+      mail: { image: "example/mail" },
+    };
+    const shop = await repository("shop", {
+      Dockerfile: "FROM scratch AS dev\nFROM scratch AS live\nCOPY . /app\n",
+      "compose.yaml": JSON.stringify({ services, volumes: { db: {} } }),
+      "compose.prod.yaml": "",
+    });
+    shop.write({ "local.env": "BANK=sesame\n" });
+    const lines = (await shop.shell(`${init} --service web,worker --service db --build-stage live 2>&1`))
+      .trimEnd()
+      .split("\n");
+    expect(lines.length, lines.join("\n")).toBeLessThanOrEqual(12);
+    const text = shop.read("Pulumi.dev.yaml");
+    expect(lines).toContain("Pulumi.dev.yaml is written; services: web, worker, db");
+    expect(lines).toContain(`${text.match(/# TODO/g)?.length} open decisions: see the comments with TODO in that file`);
+    expect(lines.at(-1)).toBe("to deploy it: npx quorum up --stack dev");
+    expect(text).toContain("target: live");
+    expect(await shop.shell("git add -A && git grep --cached --files-with-matches sesame")).toBe("local.env\n");
+  });
+
   test("names the files of several apps", async () => {
     const shop = await repository("shop", { "api/Dockerfile": "FROM scratch", "web/Dockerfile": "FROM scratch" });
-    expect(await shop.shell(init)).toContain("several apps or variants, such as api/Dockerfile and web/Dockerfile;");
+    expect(await shop.shell(init)).toContain("no single source among api/Dockerfile, web/Dockerfile;");
   });
 
   test.each([

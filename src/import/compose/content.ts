@@ -1,0 +1,126 @@
+import { mapValues } from "../../plan/util/index.ts";
+import type { ProjectFiles } from "../project/project-files.ts";
+import type { Report } from "../project/todos.ts";
+import { type ComposeFile, isTypedMap, type TypedMap } from "./compose-file.ts";
+import { type Fill, loadProject } from "./compose-parts.ts";
+import { type EnvFile, invalidLine, readEnvFile } from "./env-file.ts";
+import { isPlain, markPrivate, withOwnMarks } from "./private-values.ts";
+import { listIn, projectVariables } from "./project-variables.ts";
+import { isRequested } from "./services.ts";
+import { referencesIn, valueOf, type Variables, withVariables } from "./variables.ts";
+
+/** A project with its variables substituted. */
+export interface FilledContent {
+  readonly content: TypedMap;
+  /** The same before variables got their values. */
+  readonly written: TypedMap;
+  /** The same with marks around each value that Git does not have. */
+  readonly marked: TypedMap;
+  readonly variables: Variables;
+  /** Those that Git has, with the values that it has. */
+  readonly committed: Variables;
+  /** The files of these variables and of `include`, by their paths. */
+  readonly envFiles: ReadonlyMap<string, EnvFile>;
+  /** Names of the services that the profiles enable. */
+  readonly enabled: readonly string[];
+  /** Variables that have no value in a file that refers to them. */
+  readonly unset: ReadonlySet<string>;
+  /** Placeholders of the variables for which a password is generated. */
+  readonly generated: Variables;
+  /** Whether a variable has a value that must stay out of committed files. */
+  readonly isPrivate: (name: string, value: string) => boolean;
+}
+
+export interface ContentInputs {
+  /** With the answers to prompts. */
+  readonly shell: Variables;
+  /** If empty, those of COMPOSE_PROFILES. */
+  readonly profiles: readonly string[];
+  readonly generated?: Variables;
+}
+
+export function filledContent(compose: ComposeFile, files: ProjectFiles, inputs: ContentInputs): FilledContent {
+  const { shell, generated = {} } = inputs;
+  const { variables, ...own } = projectVariables(files, { ...shell, ...generated }, compose.envFiles);
+  const profiles = inputs.profiles.length > 0 ? inputs.profiles : listIn(variables["COMPOSE_PROFILES"]);
+  const load = (fill: Fill) => loadProject(compose, files, variables, fill);
+  const [unset, required] = [new Set<string>(), new Set<string>()];
+  const { content, ...included } = load((part, scope) =>
+    withVariables(part, scope, ({ name, value, isRequired }) => {
+      if (value === undefined) unset.add(name);
+      if (value === undefined && isRequired) required.add(name);
+    }),
+  );
+  const services = content["services"] as TypedMap;
+  const envFiles = new Map([...own.envFiles, ...included.envFiles]);
+
+  // A variable is public if a clone would get the same value, without this shell.
+  const inClone = { ...files, text: files.committed };
+  const committed = projectVariables(inClone, generated, [...own.envFiles.keys()]).variables;
+  const ofIncluded = [...included.envFiles.keys()].map(
+    (path) => readEnvFile(files.committed(path) ?? "", { outer: committed }).values,
+  );
+  const isPrivate = (name: string, value: string): boolean =>
+    !isPlain(name, value, Object.keys(services)) &&
+    ![committed, ...ofIncluded].some((values) => valueOf(values, name) === value);
+  const marked = load((part, scope, { file }) => {
+    const inGit = files.isTracked(file) === undefined ? undefined : (files.committed(file) ?? "");
+    const isCommitted = inGit === undefined || inGit === files.text(file)?.trim();
+    const isPublic = (name: string, text: string) =>
+      isPlain(name, text, Object.keys(services)) || inGit?.includes(text) === true;
+    return withVariables(isCommitted ? part : withOwnMarks(part, isPublic), {
+      // A value that Compose requires becomes a secret, which `up` then asks for.
+      ...Object.fromEntries([...required].map((name) => [name, markPrivate(name, "")])),
+      ...mapValues(scope, (value, name) => (isPrivate(name, value) ? markPrivate(name, value) : value)),
+    });
+  });
+  return {
+    content,
+    written: load((part) => part).content,
+    marked: marked.content,
+    variables,
+    committed,
+    envFiles,
+    enabled: Object.keys(services).filter((name) => isRequested(services[name], profiles)),
+    unset,
+    generated,
+    isPrivate,
+  };
+}
+
+/** The keys of a service in one of a project's forms. */
+export const keysIn = ({ services }: TypedMap, name: string): TypedMap =>
+  isTypedMap(services) && isTypedMap(services[name]) ? services[name] : {};
+
+/**
+ * Reports the variables that these services lack.
+ *
+ * @returns their names
+ */
+export function reportVariables(names: readonly string[], project: FilledContent, report: Report): string[] {
+  const { written, variables, envFiles, unset } = project;
+  for (const [path, { invalidLines }] of envFiles)
+    for (const line of invalidLines) report(undefined, invalidLine(path, line));
+  const used = { ...written, services: Object.fromEntries(names.map((name) => [name, keysIn(written, name)])) };
+  const inContent = referencesIn(used, variables);
+  const serviceAt = ([section, name]: readonly (string | number)[]) =>
+    section === "services" ? String(name) : undefined;
+  for (const { name, path } of inContent)
+    if (name === "")
+      report(serviceAt(path), "${ starts no variable in {}, so it stays; write $$ for a dollar sign", path.join("."));
+  const missing = [
+    ...[...envFiles.values()]
+      .flatMap(({ references }) => [...references.values()].flat())
+      .map((reference) => ({ ...reference, path: [] })),
+    ...inContent.filter(({ name }) => unset.has(name)),
+  ].filter(({ value }) => value === undefined);
+  for (const { name, path, isRequired } of missing)
+    report(
+      serviceAt(path),
+      isRequired
+        ? "Compose requires {}, but no value is set; set each secret that has it with: npx quorum secret set"
+        : "no value is set for {}, so it is empty, as in Compose; if it is needed: write it here",
+      name,
+    );
+  return [...new Set(missing.map(({ name }) => name))];
+}

@@ -1,0 +1,80 @@
+import { interpolate, type Reference, valueOf, type Variables } from "./variables.ts";
+
+export interface EnvFile {
+  readonly values: Variables;
+  /** What each value refers to. */
+  readonly references: ReadonlyMap<string, readonly Reference[]>;
+  /** Numbers of the lines that Compose rejects. Their text may be secret. */
+  readonly invalidLines: readonly number[];
+}
+
+interface Scope {
+  /** Variables that take precedence over the file's own in references. */
+  readonly outer?: Variables;
+  /** Variables of the files before this one. */
+  readonly before?: Variables;
+  /** `format: raw`, in which quotes and dollar signs have no meaning. @default false */
+  readonly isRaw?: boolean;
+}
+
+const blank = String.raw`[^\S\n]*`;
+const key = String.raw`(?:export[^\S\n]+)?(?<name>[\p{L}\p{N}_.[\]-]+)${blank}`;
+const quoted = String.raw`'(?<single>(?:[^'\\]|\\[^])*)'|"(?<double>(?:[^"\\]|\\[^])*)"`;
+const statementOf = (valid: string) => new RegExp(String.raw`#[^\n]*|${valid}|(?<invalid>\S[^\n]*)`, "gu");
+const statement = statementOf(
+  String.raw`${key}(?:[=:]${blank}(?:${quoted}|(?![^\S\n]|['"])(?<plain>[^\n]*))|(?![^\n]))`,
+);
+const rawStatement = statementOf(String.raw`(?<name>[^\s=]+)(?:=(?<raw>[^\n]*)|(?![^\n]))`);
+
+/**
+ * Parses the lines `NAME=value` or `NAME: value` of an env file. A name alone takes its value from outside.
+ *
+ * @see https://docs.docker.com/reference/compose-file/services/#env_file-format
+ */
+export function readEnvFile(written: string, { outer = {}, before = {}, isRaw = false }: Scope = {}): EnvFile {
+  const text = written.replace(/^\uFEFF/, "").replace(/\r(?=\n)/g, (end) => (isRaw ? "" : end));
+  const values: Record<string, string> = {};
+  const references = new Map<string, Reference[]>();
+  const invalidLines: number[] = [];
+  const scope = { ...before, ...outer };
+  for (const { groups = {}, index } of text.matchAll(isRaw ? rawStatement : statement)) {
+    const { name, single, double, plain, raw, invalid } = groups as Partial<Variables>;
+    const found: Reference[] = [];
+    const template = double === undefined ? plain?.split(" #", 1)[0]?.trimEnd() : unescaped(double);
+    const value =
+      template === undefined
+        ? (raw ?? single?.replace(/\\([^])/g, (all, sign) => (sign === "'" ? "'" : all)))
+        : interpolate(template, scope, (reference) => found.push(reference));
+    if (invalid !== undefined || found.some((reference) => reference.name === ""))
+      invalidLines.push(text.slice(0, index).split("\n").length);
+    const result = name && (value ?? valueOf(outer, name));
+    if (name === undefined || result === undefined) continue;
+    values[name] = result;
+    scope[name] = valueOf(outer, name) ?? result;
+    references.set(name, found);
+  }
+  return { values, references, invalidLines };
+}
+
+/** Escapes in double quotes; a backslash before any other character stays. An escaped dollar sign starts no reference. */
+const escapes: Variables = {
+  a: "\x07",
+  b: "\b",
+  f: "\f",
+  n: "\n",
+  r: "\r",
+  t: "\t",
+  v: "\v",
+  $: "$$",
+  '"': '"',
+  "\\": "\\",
+};
+
+const unescaped = (text: string): string =>
+  text.replace(/\\(?:0([0-3][0-7]{2})|([^]))/g, (all, octal: string | undefined, sign: string) =>
+    octal === undefined ? (escapes[sign] ?? all) : String.fromCharCode(parseInt(octal, 8)),
+  );
+
+/** The comment on a line that is not valid. */
+export const invalidLine = (path: string, line: number): string =>
+  `line ${line} of ${path} is not understood, and Compose rejects it too; write NAME=value, close its quotes and braces, or start it with #`;

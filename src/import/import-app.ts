@@ -1,0 +1,139 @@
+import { resolve } from "node:path";
+import { imageCatalog } from "../config/catalog.ts";
+import { workspace } from "../engine/stack-file/load-stack.ts";
+import { imageReference } from "../plan/images/index.ts";
+import { reportVariables } from "./compose/content.ts";
+import type { Variables } from "./compose/variables.ts";
+import { requiredBuilds, requiredImages } from "./images/built-image.ts";
+import { dockerBuild, dockerImage, dockerVolumes } from "./images/docker-command.ts";
+import type { readImages } from "./images/read-images.ts";
+import { type Ask, choose } from "./sources/choices.ts";
+import type { Source } from "./sources/sources.ts";
+import type { ClusterChoice } from "./stack/cluster-choice.ts";
+import { clusterFacts } from "./stack/cluster-facts.ts";
+import { keepOutOfBuilds } from "./stack/ignore-files.ts";
+import { writeStack, type Written } from "./stack/write-stack.ts";
+import { privateArgumentsOf } from "./translate/stack-builds.ts";
+import { servicesOf, translateCompose, type Translation, type UserInput } from "./translate/translate.ts";
+
+export interface ImportRequest {
+  readonly stack: string;
+  /** Undefined for a stack with a sample service. */
+  readonly source: Source | undefined;
+  readonly cluster: ClusterChoice;
+  readonly shell: Variables;
+  readonly profiles: readonly string[];
+  /** The values of `--service` and `--build-stage`. */
+  readonly services: readonly string[];
+  readonly stages: readonly string[];
+  /** Undefined without a terminal. */
+  readonly ask: Ask | undefined;
+  readonly say: (line: string) => void;
+  /** Reads the configurations of public images. */
+  readonly read: typeof readImages;
+}
+
+/** Writes the stack file for an app: loads what the user has chosen, reads its images, translates it, and writes the result. */
+export async function importApp(request: ImportRequest): Promise<Written> {
+  const { stack, source, say } = request;
+  const chosen = await load(request);
+  const cluster = { ...request.cluster, ...(await clusterFacts(stack, request.cluster)) };
+  const { platforms, apart: namespace, hasRegistry = false } = cluster;
+  const input = { ...chosen, stack, platforms, namespace, hasRegistry };
+  const { digests, canPullGrafana, ...known } = await readImagesOf(request, input, cluster);
+  const app = await translate(request, { ...input, ...known });
+  const directory = source?.kind === "compose" ? source.directory : ".";
+  return writeStack(stack, app, { cluster: { ...cluster, canPullGrafana }, digests, directory, say });
+}
+
+/** The services and stages to deploy, and the variables with the answers for those that have no value. */
+async function load({ source, ask, ...requested }: ImportRequest): Promise<UserInput> {
+  const { shell, profiles, services, stages } = requested;
+  if (source?.kind !== "compose") {
+    if (services.length + stages.length === 0) return {};
+    throw new Error(
+      "--service and --build-stage are for a Compose file or a Dockerfile, but --from has neither; remove them",
+    );
+  }
+  if (source.note !== undefined) requested.say(source.note);
+  const input = { shell, profiles, ...(await choose(source, requested, ask)) };
+  const answers: Record<string, string> = {};
+  for (const name of ask === undefined
+    ? []
+    : reportVariables(input.services, servicesOf(source, input).project, () => undefined)) {
+    const value = await ask?.(`Value of ${name}: `);
+    if (value) answers[name] = value;
+  }
+  return { ...input, shell: { ...shell, ...answers } };
+}
+
+const sampleImage = "nginx:1.29";
+
+/** The configurations of the public images, and of the built ones whose user only a build can tell. */
+async function readImagesOf(
+  { source, read, say }: ImportRequest,
+  input: UserInput,
+  { platforms = [], mirror, hasPrometheus }: ClusterChoice,
+): Promise<
+  Pick<UserInput, "images" | "dockerVolumes"> & { digests: ReadonlyMap<string, string>; canPullGrafana: boolean }
+> {
+  const compose = source?.kind === "compose" ? source : undefined;
+  const sample = source === undefined ? [{ image: sampleImage, users: [] }] : [];
+  const wanted = compose === undefined ? sample : requiredImages(servicesOf(compose, input).services, compose.files);
+  const grafana = imageReference(imageCatalog(), "grafana");
+  const [{ facts, digests, problems }, pullable, volumes] = await Promise.all([
+    read(wanted, { platforms, mirror, here: dockerImage }),
+    read(hasPrometheus === true ? [] : [{ image: grafana, users: [] }], { platforms, mirror }),
+    compose && dockerVolumes(),
+  ]);
+  problems.forEach((problem) => say(problem));
+  const images = new Map(facts);
+  // Docker answers if it has listed its volumes.
+  if (compose !== undefined && volumes !== undefined) {
+    const { project, services } = servicesOf(compose, { ...input, images });
+    for (const { service, key, args } of requiredBuilds(services, compose.files, images, privateArgumentsOf(project))) {
+      keepOutOfBuilds(workspace.root, translateCompose(compose, { ...input, images }).sections["images"]).forEach(
+        (line) => say(line),
+      );
+      say(`building the image of ${service} to read its user`);
+      const built = await dockerBuild(args, resolve(workspace.root, compose.directory));
+      if (built !== undefined) images.set(key, built);
+    }
+  }
+  return { images, digests, dockerVolumes: volumes ?? new Set(), canPullGrafana: pullable.facts.has(grafana) };
+}
+
+/** The app's sections, after questions for the ports that neither the Compose file nor the images have. */
+async function translate({ source, ask }: ImportRequest, input: UserInput): Promise<Translation> {
+  const first = appOf(source, input);
+  if (ask === undefined || first.open.ports.length === 0) return first;
+  const answers = { ports: {} as Record<string, number>, jobs: [] as string[], withoutPort: first.open.ports };
+  for (const name of first.open.ports) {
+    let answer = (await ask(`Port that ${name} listens on (empty for none, job if it runs once): `)).trim();
+    while (!/^(|job|[1-9]\d*)$/.test(answer) || Number(answer) > 65_535)
+      answer = (await ask(`"${answer}" is not a port; type a number from 1 to 65535, job, or nothing: `)).trim();
+    if (answer === "job") answers.jobs.push(name);
+    else if (answer !== "") answers.ports[name] = Number(answer);
+  }
+  return appOf(source, { ...input, ...answers });
+}
+
+/** The app's sections of a stack's file, from any source. */
+export function appOf(source: Source | undefined, input: UserInput): Translation {
+  if (source?.kind === "compose") return translateCompose(source, input);
+  const only = (sections: Translation["sections"]): Translation => ({
+    sections,
+    todos: [],
+    secrets: {},
+    created: {},
+    private: [],
+    open: { ports: [] },
+  });
+  if (source === undefined) return only({ services: { web: { image: sampleImage, expose: { port: 80 } } } });
+  if (source.kind === "chart") return only({ charts: { [source.name]: { chart: source.path } } });
+  const { name, paths, context } = source;
+  return only({
+    ...(context !== undefined && { images: { builds: { [name]: { context } } } }),
+    manifests: { [name]: paths.length === 1 ? paths[0] : { files: paths } },
+  });
+}

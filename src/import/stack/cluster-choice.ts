@@ -1,0 +1,87 @@
+import { isToolContext } from "../../local/tool-clusters.ts";
+import { mapOf, mapValues, withoutEmptyFields } from "../../plan/util/index.ts";
+import { withOwnDisk, withSmallRequests } from "./own-disk.ts";
+
+export interface ClusterChoice {
+  /** The kubeconfig context. */
+  readonly context: string;
+  /** The section of a cluster that the stack creates, instead of the context. */
+  readonly controlPlane?: object | undefined;
+  /** File with the context. @default kubectl's own */
+  readonly kubeconfig?: string | undefined;
+  /** Registry for the images that the project builds. @default none, or a local one if the stack builds images */
+  readonly registry?: string | undefined;
+  /** Where all other images are pulled from. @default their own registries */
+  readonly mirror?: string | undefined;
+  /** Whether nodes can pull images that are built for the stack, such as the dashboards page's. @default false */
+  readonly hasRegistry?: boolean | undefined;
+  /** Whether Grafana's image can be pulled. @default false */
+  readonly canPullGrafana?: boolean | undefined;
+  /** Whether the cluster already has a Prometheus that the stack can use. @default false */
+  readonly hasPrometheus?: boolean | undefined;
+  /** Whether it is this machine's local cluster, which has few CPUs. @default false */
+  readonly isLocal?: boolean | undefined;
+  /** Whether the cluster has exactly one node. @default false */
+  readonly hasOneNode?: boolean | undefined;
+  /** Platforms of its nodes. @default unknown */
+  readonly platforms?: readonly string[] | undefined;
+  /** Prefix of the namespaces, if the default ones already exist. */
+  readonly apart?: string | undefined;
+}
+
+/** Adds the cluster. In one that exists, the stack creates nothing outside its own namespaces, as it may be shared. */
+export function withCluster(sections: Readonly<Record<string, unknown>>, choice: ClusterChoice) {
+  const { context, kubeconfig, mirror, isLocal = false, apart } = choice;
+  const { images, ...others } =
+    isLocal || choice.hasOneNode === true || isToolContext(context) ? withOwnDisk(sections) : sections;
+  const monitoring = choice.controlPlane === undefined ? monitoringOf(choice) : ownMonitoring;
+  const builds = "builds" in mapOf(images) || "dashboards" in monitoring;
+  // Nodes that load images from Docker never ask this registry, but it is part of the images' names.
+  const registry = choice.registry ?? (builds ? "localhost:5000" : undefined);
+  const section = { ...withoutEmptyFields({ registry, mirror }), ...withPlatform(mapOf(images), choice) };
+  return {
+    controlPlane: choice.controlPlane ?? withoutEmptyFields({ mode: "existing", context, kubeconfig }),
+    ...(choice.controlPlane === undefined && { platform: "shared" }),
+    ...(Object.keys(section).length > 0 && { images: section }),
+    ...(isLocal ? withSmallRequests(others) : others),
+    monitoring,
+    ...(apart !== undefined && { namespaces: { apps: apart, monitoring: `${apart}-monitoring` } }),
+  };
+}
+
+export const isOnThisMachine = ({ isLocal, controlPlane, context }: ClusterChoice): boolean =>
+  isLocal === true || controlPlane !== undefined || isToolContext(context);
+
+/** Builds name the platform of ARM nodes, for when there is no cluster record. Nodes on this machine differ from one developer to the next. */
+function withPlatform(images: Readonly<Record<string, unknown>>, choice: ClusterChoice): object {
+  const { platforms: [platform = "linux/amd64", another] = [] } = choice;
+  if (isOnThisMachine(choice) || platform === "linux/amd64" || another !== undefined || images["builds"] === undefined)
+    return images;
+  const builds = mapValues(mapOf(images["builds"]), (build) => {
+    const keys = mapOf(build);
+    return "platforms" in keys ? keys : { ...keys, platform: keys["platform"] ?? platform };
+  });
+  return { ...images, builds };
+}
+
+/** All of the monitoring, with a log store that can be built here, and CPU requests that fit two cores. */
+const ownMonitoring = {
+  prometheus: { cpuMillis: 50, storageGiB: 5 },
+  alertmanager: { cpuMillis: 10 },
+  loki: { enabled: false },
+  victoriaLogs: { enabled: true, cpuMillis: 20, storageGiB: 5 },
+  zipkin: { cpuMillis: 20 },
+};
+
+/** Alerts, dashboards, and request rates of any app, in 640 MiB, or 1,088 with Grafana: enough for Prometheus to monitor about 100 services. */
+function monitoringOf({ hasPrometheus = false, hasRegistry = false, canPullGrafana = false }: ClusterChoice): object {
+  const enabled = true;
+  if (hasPrometheus) return { prometheus: { enabled: false }, collector: { gateway: { enabled } } };
+  return {
+    prometheus: { memoryMiB: 256, storageGiB: 2 },
+    kubeStateMetrics: { enabled, memoryMiB: 64 },
+    collector: { gateway: { enabled } },
+    alertmanager: { enabled },
+    ...(canPullGrafana ? { grafana: { enabled } } : hasRegistry && { dashboards: { enabled } }),
+  };
+}

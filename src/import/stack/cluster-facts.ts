@@ -1,0 +1,76 @@
+import { readProjectFile } from "../../engine/stack-file/entry-point.ts";
+import { workspace } from "../../engine/stack-file/load-stack.ts";
+import { kubectl } from "../../local/tool-clusters.ts";
+import { existingPrometheus, type LivePrometheus } from "../../plan/monitoring/existing/index.ts";
+import { attempt, parseJson } from "../../plan/util/index.ts";
+import { machinePlatform } from "../../roots/platform.ts";
+import { labelOf } from "../project/label-names.ts";
+import type { ClusterChoice } from "./cluster-choice.ts";
+
+/** Properties of a cluster that determine the settings of services. */
+interface ClusterCapabilities {
+  /** Platforms of the nodes, such as linux/amd64; empty if unknown. */
+  readonly platforms: readonly string[];
+  readonly hasOneNode: boolean;
+  /** Whether it has a Prometheus that can monitor the stack. */
+  readonly hasPrometheus: boolean;
+}
+
+interface Node {
+  readonly status?: {
+    readonly nodeInfo?: {
+      readonly operatingSystem?: string;
+      readonly architecture?: string;
+    };
+  };
+}
+
+/** What a new stack has to know of its cluster. One that the stack creates has this machine as its only node. */
+export async function clusterFacts(
+  stack: string,
+  cluster: ClusterChoice,
+): Promise<ClusterCapabilities & Pick<ClusterChoice, "apart">> {
+  if (cluster.controlPlane !== undefined)
+    return { platforms: [machinePlatform], hasOneNode: true, hasPrometheus: false };
+  const [isShared, capabilities] = await Promise.all([hasNamespaces(cluster), clusterCapabilities(cluster)]);
+  if (!isShared) return capabilities;
+  // Each project has a stack dev, so its name is part of the namespace.
+  const { name } = readProjectFile(workspace);
+  return { ...capabilities, apart: labelOf(name === "quorum" ? stack : `${String(name)}-${stack}`, 52) };
+}
+
+/** Reads the cluster's nodes. If it does not respond, or does not allow it, nothing is assumed. */
+async function clusterCapabilities(cluster: ClusterChoice): Promise<ClusterCapabilities> {
+  const [nodes, prometheuses] = await Promise.all([
+    itemsOf<Node>(cluster, "nodes"),
+    itemsOf<LivePrometheus>(cluster, "prometheuses.monitoring.coreos.com", "--all-namespaces"),
+  ]);
+  const platforms = nodes.flatMap(({ status }) => {
+    const { operatingSystem: os, architecture } = status?.nodeInfo ?? {};
+    return os === undefined || architecture === undefined ? [] : [`${os}/${architecture}`];
+  });
+  return {
+    platforms: [...new Set(platforms)],
+    hasOneNode: nodes.length === 1,
+    // `inspect` reports any problems of an existing Prometheus.
+    hasPrometheus: attempt(() => existingPrometheus(prometheuses, () => undefined)) !== undefined,
+  };
+}
+
+/** Whether the cluster already has namespaces with the stack's default names. If it does not respond, `preview` reports it. */
+async function hasNamespaces(cluster: ClusterChoice): Promise<boolean> {
+  const found = await get(cluster, ["namespaces", "apps", "monitoring", "--ignore-not-found", "--output=name"]);
+  return found.trim() !== "";
+}
+
+async function itemsOf<Item>(cluster: ClusterChoice, ...resource: string[]): Promise<readonly Item[]> {
+  const output = await get(cluster, [...resource, "--output=json"]);
+  return attempt(() => (parseJson(output, "kubectl's output") as { readonly items?: readonly Item[] }).items) ?? [];
+}
+
+/** The output of `kubectl get`; empty if it fails. */
+async function get({ context, kubeconfig }: ClusterChoice, words: readonly string[]): Promise<string> {
+  const access = [...(kubeconfig === undefined ? [] : ["--kubeconfig", kubeconfig]), "--context", context];
+  const result = await kubectl([...access, "get", ...words, "--request-timeout=5s"]);
+  return result?.code === 0 ? result.stdout : "";
+}

@@ -1,0 +1,127 @@
+import { appendFileSync, existsSync, readFileSync } from "node:fs";
+import { join, posix, relative, resolve } from "node:path";
+import { type BuildInputs, resolveContexts } from "../../../components/image/context-hash.ts";
+import { ignoreRules } from "../../../components/image/ignore-rules.ts";
+import { readTextFile } from "../../config/text-file.ts";
+import { contextsOf } from "../../engine/images/image-job.ts";
+import { list, mapOf, valueAt } from "../../plan/util/index.ts";
+import { pathFrom } from "../../system/files.ts";
+import { runProcess } from "../../system/process.ts";
+import { builtStage } from "../images/dockerfile.ts";
+import { envFileNames } from "../images/mounted-code.ts";
+
+/** Appends lines to a file, with its own line endings. @returns a message, if there are any */
+function append(project: string, file: string, lines: readonly string[]): string[] {
+  if (lines.length === 0) return [];
+  const text = existsSync(file) ? readFileSync(file, "utf8") : "";
+  const end = text.includes("\r\n") ? "\r\n" : "\n";
+  appendFileSync(file, `${text === "" || text.endsWith("\n") ? "" : end}${lines.join(end)}${end}`);
+  return [`added ${list(lines)} to ${relative(project, file)}`];
+}
+
+/** `.quorum/` has credentials. @returns messages for the user */
+export async function keepOutOfGit(project: string): Promise<string[]> {
+  const file = join(project, ".gitignore");
+  const written = existsSync(file) ? readFileSync(file, "utf8").split(/\r?\n/) : [];
+  const missing: string[] = [];
+  for (const line of [".quorum/", "node_modules/"].filter((name) => !written.includes(name))) {
+    // For a path that ends in a slash, Git takes an empty line with a carriage return as a match.
+    const found = await runProcess("git", ["check-ignore", "--quiet", `${line}file`], { cwd: project }).catch(
+      () => undefined,
+    );
+    if (found?.code !== 0) missing.push(line);
+  }
+  return append(project, file, missing);
+}
+
+/** The contexts of a stack's builds, each with the path of the project from it. */
+function contextsIn(project: string, images: unknown) {
+  return Object.values(mapOf(valueAt(images, ["builds"]))).flatMap((build) => {
+    const paths = build as Partial<BuildInputs> & Pick<BuildInputs, "context">;
+    const context = resolve(project, paths.context);
+    const dockerfile = resolve(project, paths.dockerfile ?? join(context, "Dockerfile"));
+    if (!existsSync(dockerfile)) return [];
+    const additionalContexts = resolveContexts(project, paths.additionalContexts);
+    const copies = (paths.append ?? []).filter((line) => line.startsWith("COPY "));
+    return contextsOf({ context, dockerfile, additionalContexts, args: {} }).map((sent) => {
+      const isAppended = copies.some((line) => line.includes(" --from=") === (sent.dockerfile !== dockerfile));
+      return { ...sent, below: pathFrom(sent.context, project), text: readTextFile(dockerfile), isAppended };
+    });
+  });
+}
+
+/**
+ * Keeps quorum's files out of the stack's build contexts: credentials must not get into an image, and a changed stack file must not
+ * cause a new one.
+ *
+ * @param images that section of the stack
+ * @param hidden absolute paths that must not be copied along with mounted code
+ * @returns messages for the user
+ */
+export function keepOutOfBuilds(project: string, images: unknown, hidden: readonly string[] = []): string[] {
+  return contextsIn(project, images).flatMap(({ context, dockerfile, below, text, isAppended }) => {
+    const rules = ignoreRules(context, dockerfile);
+    const own = [
+      ".quorum",
+      "Pulumi*.yaml",
+      "cluster.*.yaml",
+      "quorum.?js",
+      ...(copiesModules(project, text) ? [] : ["node_modules"]),
+    ];
+    const ofProject = below === "" ? own : [...own, "package*.json", "quorum-*.tgz"].map((name) => `${below}/${name}`);
+    // The authors of the Dockerfile did not expect its whole context to be copied.
+    const inside = hidden.map((path) => pathFrom(context, path)).filter((path) => /^(?!\.\.)[\w. /-]+$/.test(path));
+    const secrets = [...new Set([...envFileNames, ".git", ...inside])].filter(
+      (name) => isAppended && (inside.includes(name) || existsSync(join(context, name))) && !isUsed(name, text),
+    );
+    const lines = [...(below.startsWith("..") ? [] : ofProject), ...secrets].filter(
+      (line) => !rules.ignores(line.replace("*", "x").replace("?", "m")),
+    );
+    const ignoreFile = [`${dockerfile}.dockerignore`].find(existsSync) ?? join(context, ".dockerignore");
+    return append(project, ignoreFile, lines);
+  });
+}
+
+/** Whether a Dockerfile reads a path of its context. A `.env` that only comes with all files is mounted instead. */
+function isUsed(name: string, dockerfile: string): boolean {
+  const { inputs, copies } = builtStage(dockerfile);
+  const mounted = [...dockerfile.matchAll(/--mount=\S*\b(?:source|src)=([^\s,]+)/g)].map(([, path = ""]) => path);
+  const ofStages = copies.flatMap(({ sources, isFromContext }) => (isFromContext ? [] : sources));
+  if (envFileNames.includes(name) && ofStages.some((path) => posix.basename(path) === name)) return true;
+  return [...inputs, ...mounted]
+    .map((source) => posix.join(source, "."))
+    .some((path) =>
+      path === "." ? !envFileNames.includes(name) : `${path}/`.startsWith(`${name}/`) || posix.matchesGlob(name, path),
+    );
+}
+
+/** Warns of Dockerfiles that would install quorum with the app's packages. */
+export const installWarnings = (project: string, images: unknown): string[] =>
+  contextsIn(project, images).flatMap(({ below, text }) =>
+    below === "" && copiesManifest(text) ? installWarning(text) : [],
+  );
+
+const installs = /^.*\b(npm\s+(ci|install|i)|pnpm\s+(install|i)|yarn)\b.*$/gm;
+
+/** Whether the package.json of the context's top gets into the build. */
+const copiesManifest = (dockerfile: string): boolean =>
+  builtStage(dockerfile).inputs.some((source) => /^(\.\/?)?(\*.*|package[^/]*)?$/.test(source));
+
+/** Whether a Node app's image gets its packages from this machine. */
+function copiesModules(project: string, dockerfile: string): boolean {
+  const manifest = join(project, "package.json");
+  return (
+    existsSync(manifest) && readTextFile(manifest).includes('"dependencies"') && dockerfile.match(installs) === null
+  );
+}
+
+function installWarning(dockerfile: string): string[] {
+  const all = dockerfile
+    .match(installs)
+    ?.some((line) => !/--omit[= ]dev|--prod|--only[= ]prod| -g | --global /.test(line));
+  return all === true && !/NODE_ENV[= ]"?production/.test(dockerfile)
+    ? [
+        "the Dockerfile installs devDependencies, so it now needs quorum's archive or Git; move quorum to deploy/ (docs/start/install.md)",
+      ]
+    : [];
+}

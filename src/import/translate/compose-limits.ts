@@ -1,0 +1,49 @@
+import { withoutEmptyFields } from "../../plan/util/index.ts";
+import { isTypedMap, type Typed, type TypedMap } from "../compose/compose-file.ts";
+
+const at = (value: Typed | undefined, ...path: string[]): Typed | undefined =>
+  path.reduce<Typed | undefined>((part, key) => (isTypedMap(part) ? part[key] : undefined), value);
+
+/** A stack's default memory limit, 1 GiB, which applies if Compose sets none. */
+const defaultLimitMiB = 1024;
+/** Memory per unit of heap, including the overhead of Java and Node. */
+const perHeap = 1.5;
+
+/**
+ * CPU and memory from `deploy.resources` or the older keys; else memory from the heap size in the service's command or environment, and from
+ * what its image needs.
+ */
+export function resourcesOf(
+  keys: TypedMap,
+  strings: readonly string[] = [],
+  imageMemoryMiB = 0,
+): Record<string, unknown> {
+  const limits = at(keys, "deploy", "resources", "limits");
+  const set = at(keys, "deploy", "resources", "reservations");
+  const cpuMillis = (value: Typed | undefined) =>
+    typeof value === "string" && Number(value) > 0 ? Math.ceil(Number(value) * 1000) : undefined;
+  const cpuLimit = cpuMillis(at(limits, "cpus")) ?? cpuMillis(keys["cpus"]);
+  const heaps = strings.flatMap((text) => [...text.matchAll(/-Xmx(\d+[kmg]?)\b|--max-old-space-size=(\d+)/gi)]);
+  const heap = Math.max(0, ...heaps.map(([, java, node]) => memoryMiB(java ?? `${node ?? ""}m`) ?? 0)) * perHeap;
+  const needed = Math.max(Math.ceil(heap), imageMemoryMiB);
+  const request = memoryMiB(at(set, "memory") ?? keys["mem_reservation"]);
+  const memoryLimit =
+    memoryMiB(at(limits, "memory")) ??
+    memoryMiB(keys["mem_limit"]) ??
+    (needed > defaultLimitMiB ? Math.max(needed, request ?? 0) : undefined);
+  return withoutEmptyFields({
+    cpuMillis: cpuMillis(at(set, "cpus")),
+    cpuLimitMillis: cpuLimit,
+    memoryMiB: request ?? (memoryLimit && Math.min(memoryLimit, 128)),
+    memoryLimitMiB: memoryLimit,
+  });
+}
+
+/** `512m`, `1.5gb` or bytes. For Docker, 0 means no limit. */
+function memoryMiB(size: Typed | undefined): number | undefined {
+  if (typeof size !== "string") return undefined;
+  const [, amount, unit = "b"] = /^([\d.]+)\s*([bkmgt]?)i?b?$/i.exec(size) ?? [];
+  if (amount === undefined || Number(amount) === 0) return undefined;
+  const power = ["b", "k", "m", "g", "t"].indexOf(unit.toLowerCase() || "b");
+  return Math.max(1, Math.round((Number(amount) * 1024 ** power) / 1024 ** 2));
+}

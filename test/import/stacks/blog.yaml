@@ -1,0 +1,20 @@
+config:
+  quorum:services:
+    # TODO: WORDPRESS_TABLE_PREFIX is not set, so it is skipped, as in Compose; if it is needed: env
+    # TODO: unlike in Docker, it cannot connect to the internet;
+    #   if it needs to: outbound: [{ subnet: 0.0.0.0/0, port: 443 }]
+    wordpress:
+      image: wordpress:6-apache
+      expose: { port: 8000 }
+      env: { WORDPRESS_DB_HOST: mysql, WORDPRESS_DB_USER: wp, WORDPRESS_DB_NAME: blog }
+      secrets: { generated: { WORDPRESS_DB_PASSWORD: mysql/password } }
+      volumes: { html: { mountPath: /var/www/html, storageGiB: 10 } }
+      after: [mysql]
+      calls: [mysql]
+    mysql:
+      image: mysql:8.4
+      args: [--max-connections=50]
+      env: { MYSQL_DATABASE: blog, MYSQL_USER: wp, MYSQL_ALLOW_EMPTY_PASSWORD: "no" }
+      secrets: { generated: { MYSQL_PASSWORD: mysql/password, MYSQL_ROOT_PASSWORD: mysql/root-password } }
+      volumes: { db: { mountPath: /var/lib/mysql, storageGiB: 10 } }
+  quorum:security: { generatedSecrets: { mysql: { keys: [password, root-password] } } }
