@@ -262,7 +262,7 @@ test("a release that crashes fails with its log, and the old one serves", async 
   await push(releases.crashing);
   const output = ended(1, await deliver());
   expect(output).toContain("no payment module");
-  expect(output).toMatch(/release 3 failed; release 2 serves$/m);
+  expect(output).toMatch(/^release 3 \(\w+\) failed; release 2 serves$/m);
   expect([await page(), await templates()]).toEqual(["good old-key", before]);
 });
 
