@@ -30,7 +30,6 @@ const shop = new UserRepository("shop", { ...smallApp("hello", 8080), "migrate.c
 
 beforeAll(async () => {
   await ensureImages(["node"], console.log);
-  await cli.start();
   const [home, state] = [join(dirname(shop.directory), "home"), dirname(shop.directory)];
   shop.env = {
     ...cli.env,
@@ -75,6 +74,7 @@ describe.each(ways)("$name:", ({ stack, up }) => {
   const fixed = { ...access, annotations: { ok: "yes" } };
 
   beforeAll(async () => {
+    if (!up.endsWith("direct")) await cli.start();
     shop.write({ [file]: "{}" });
     if (up.startsWith("pulumi")) await shop.shell(`pulumi stack init ${stack}`);
     const { code, output } = await run(up, {}, "old");

@@ -23,7 +23,6 @@ const state = mkdtempSync(join(tmpdir(), "migrations-"));
 
 beforeAll(async () => {
   await ensureImages(["busybox"], console.log);
-  await cli.start();
 });
 afterAll(() => {
   cli.stop();
@@ -62,6 +61,7 @@ describe.each(ways)("$name:", ({ stack, line, script }) => {
   const get = (what: string, path: string) => kubectl(["get", what, "-n", stack, "-o", `jsonpath=${path}`]);
   const releases = () => get("deployments,cronjobs", "{..env[?(@.name=='RELEASE')].value}");
 
+  if (!line.endsWith("direct")) beforeAll(() => cli.start());
   afterAll(() => removeRemains(stack));
 
   test("the first deployment succeeds", async () => {
