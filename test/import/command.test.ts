@@ -155,17 +155,23 @@ it("the second of two Dockerfiles with one port is exposed at the next", async (
   });
 });
 
-it("chooses Grafana if its image can be pulled, and the stack then builds nothing of quorum's", async () => {
+it.each([
+  [[], "grafana", []],
+  [["--from", "app"], "dashboards", ["app", "quorum-dashboards"]],
+])("with %j and a registry that has Grafana, the stack gets %s and builds %j", async (from, page, builds) => {
   const registry = await FakeRegistry.start();
   onTestFinished(() => registry.stop());
   await putImage(registry, imageReference(imageCatalog(), "grafana"), {});
   const open = (_registry: string, path: string) => Promise.resolve(new Repository(registry.host, path));
-  await newFor([stack, "--from", "app", ...cluster], undefined, (expected, sources) =>
+  await newFor([stack, ...from, ...cluster], undefined, (expected, sources) =>
     readImages(expected, { ...sources, open, cache: temporaryDirectory() }),
   );
   const { monitoring, images } = loadStack(stack);
-  expect([monitoring.grafana.enabled, monitoring.dashboards.enabled]).toEqual([true, false]);
-  expect(Object.keys(images.builds)).toEqual(["app"]);
+  expect([monitoring.grafana.enabled, monitoring.dashboards.enabled]).toEqual([
+    page === "grafana",
+    page === "dashboards",
+  ]);
+  expect(Object.keys(images.builds).sort()).toEqual(builds);
   expect(await policy(["--stack", stack])).toBe(0);
 });
 
@@ -241,6 +247,12 @@ it("uses the checkout's local cluster and registry, and reports it", async () =>
     "quorum:monitoring": { prometheus: { memoryMiB: 256, storageGiB: 2 }, dashboards: { enabled: true } },
     "quorum:namespaces": { apps: stack },
   });
+});
+
+it("a stack with its own cluster stores logs in VictoriaLogs, and has quorum's page if it builds images", async () => {
+  await newStack([stack, "--from", "app", "--local"]);
+  const { victoriaLogs, loki, dashboards, grafana } = loadStack(stack).monitoring;
+  expect([victoriaLogs, loki, dashboards, grafana].map(({ enabled }) => enabled)).toEqual([true, false, true, false]);
 });
 
 it("writes manifests into a stack with its own local cluster", async () => {

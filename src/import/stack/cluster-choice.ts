@@ -34,8 +34,12 @@ export function withCluster(sections: Readonly<Record<string, unknown>>, choice:
   const { context, kubeconfig, mirror, isLocal = false, apart } = choice;
   const { images, ...others } =
     isLocal || choice.hasOneNode === true || isToolContext(context) ? withOwnDisk(sections) : sections;
-  const monitoring = choice.controlPlane === undefined ? monitoringOf(choice) : ownMonitoring;
-  const builds = "builds" in mapOf(images) || "dashboards" in monitoring;
+  const isBuilding = "builds" in mapOf(images);
+  const monitoring =
+    choice.controlPlane === undefined
+      ? monitoringOf(choice, isBuilding)
+      : { ...ownMonitoring, ...(isBuilding && ownPage) };
+  const builds = isBuilding || "dashboards" in monitoring;
   // Nodes that load images from Docker never ask this registry, but it is part of the images' names.
   const registry = choice.registry ?? (builds ? "localhost:5000" : undefined);
   const section = { ...withoutEmptyFields({ registry, mirror }), ...withPlatform(mapOf(images), choice) };
@@ -73,8 +77,14 @@ const ownMonitoring = {
   zipkin: { cpuMillis: 20 },
 };
 
+/** A stack that builds images can also build quorum's page, which needs a fraction of Grafana's memory. */
+const ownPage = { grafana: { enabled: false }, dashboards: { enabled: true } };
+
 /** Alerts, dashboards, and request rates of any app, in 640 MiB, or 1,088 with Grafana: enough for Prometheus to monitor about 100 services. */
-function monitoringOf({ hasPrometheus = false, hasRegistry = false, canPullGrafana = false }: ClusterChoice): object {
+function monitoringOf(
+  { hasPrometheus = false, hasRegistry = false, canPullGrafana = false }: ClusterChoice,
+  isBuilding: boolean,
+): object {
   const enabled = true;
   if (hasPrometheus) return { prometheus: { enabled: false }, collector: { gateway: { enabled } } };
   return {
@@ -82,6 +92,8 @@ function monitoringOf({ hasPrometheus = false, hasRegistry = false, canPullGrafa
     kubeStateMetrics: { enabled, memoryMiB: 64 },
     collector: { gateway: { enabled } },
     alertmanager: { enabled },
-    ...(canPullGrafana ? { grafana: { enabled } } : hasRegistry && { dashboards: { enabled } }),
+    ...(canPullGrafana && !(isBuilding && hasRegistry)
+      ? { grafana: { enabled } }
+      : hasRegistry && { dashboards: { enabled } }),
   };
 }
