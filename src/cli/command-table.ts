@@ -324,6 +324,12 @@ export const commands: Readonly<Record<string, Command>> = {
     ...verbs([...cluster, "timeout"], { list: ["json"], "run NAME": [] }),
     load: async () => (await import("./commands/job.ts")).job,
   },
+  alert: {
+    group: "operations",
+    summary: "send a test notification to a receiver of alerts",
+    ...verbs([...cluster, "timeout"], { "test RECEIVER": [] }),
+    load: async () => (await import("./commands/alert.ts")).alert,
+  },
   backup: {
     group: "operations",
     summary: "list, run, check and restore backups of volumes and etcd",

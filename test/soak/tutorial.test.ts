@@ -141,8 +141,8 @@ test("the tutorial leads from a Dockerfile to HTTPS and a first alert", async ()
   onTestFailed(printLogs);
   const page = "docs/start/tutorial.md";
   const [Dockerfile = ""] = blocksOf(page, "dockerfile");
-  const [create = "", deploy = "", secure = "", ...otherCommands] = blocksOf(page, "sh");
-  const [stack = "", ingress = "", rules = "", prometheus = "", ...otherFiles] = blocksOf(page, "yaml");
+  const [create = "", deploy = "", secure = "", notify = "", ...otherCommands] = blocksOf(page, "sh");
+  const [stack = "", ingress = "", ...otherFiles] = blocksOf(page, "yaml");
   expect([...otherCommands, ...otherFiles]).toEqual([]);
   const { project, type, edit } = await newUser("hello", "my-cluster", create, { Dockerfile });
   const inSlack = (text: string) =>
@@ -162,13 +162,9 @@ test("the tutorial leads from a Dockerfile to HTTPS and a first alert", async ()
   expect(await type(secure)).toContain("https://hello.example.com");
   expect(await eventually("HTTPS", 30, () => curl("https://hello.example.com"))).toBe("hello");
 
-  project.write({ "rules.yaml": rules });
-  edit(/quorum:monitoring:\n/, `$&    ${prometheus}`);
-  await type("npx quorum up");
-  await inSlack("WARNING HelloHasOnePod in apps/hello");
-  edit(/ hello:\n/, "$&      replicas: 2\n");
-  await type("npx quorum up");
-  await inSlack("RESOLVED HelloHasOnePod in apps/hello");
+  await type(notify);
+  await inSlack("CRITICAL TestNotification");
+  await inSlack("RESOLVED TestNotification");
 
   await type("npx quorum down");
   await expect(curl("https://hello.example.com")).rejects.toThrow();

@@ -1,20 +1,33 @@
 import type { Config } from "../../config/parse.ts";
 import { type Kubectl, KubectlError } from "../../engine/kubernetes/kubectl.ts";
 import { serviceNamespaces } from "../../engine/diagnosis/cause.ts";
-import { releaseAnnotation } from "../../plan/monitoring/index.ts";
+import { releaseAnnotation, releasedAtAnnotation } from "../../plan/monitoring/index.ts";
+import { portsOf } from "../../plan/services/index.ts";
 
 /**
- * Tells the page of dashboards the latest release, by an annotation of the services' namespaces that kube-state-metrics reports. An account
- * that may not change namespaces has no release there.
+ * Tells dashboards and notifications the latest release, by annotations that kube-state-metrics reports: of the services' namespaces, or
+ * on a shared platform, where it cannot read those, of their Services. An account that may not change these has no release there.
  *
  * @param text undefined removes it
  */
 export async function publishRelease(kubectl: Kubectl, config: Config, text: string | undefined): Promise<void> {
-  const namespaces = [...new Set(serviceNamespaces(config).values())];
-  if (!config.monitoring.dashboards.enabled || namespaces.length === 0) return;
-  const patch = JSON.stringify({ metadata: { annotations: { [releaseAnnotation]: text ?? null } } });
-  const flags = ["--type=merge", "--field-manager=quorum-release", "--patch", patch];
-  await kubectl.call(["patch", "namespace", ...namespaces, ...flags]).catch((error: unknown) => {
-    if (!(error instanceof KubectlError)) throw error;
+  if (!config.monitoring.kubeStateMetrics.enabled) return;
+  const time = text === undefined ? null : String(Math.round(Date.now() / 1000));
+  const patch = JSON.stringify({
+    metadata: { annotations: { [releaseAnnotation]: text ?? null, [releasedAtAnnotation]: time } },
   });
+  const flags = ["--type=merge", "--field-manager=quorum-release", "--patch", patch];
+  const byNamespace = Map.groupBy(serviceNamespaces(config), ([, namespace]) => namespace);
+  const targets = [...byNamespace].flatMap(([namespace, services]) => {
+    if (config.platform !== "shared") return [["namespace", namespace]];
+    const names = services.flatMap(([name]) => (portsOf(config.services[name] ?? {}).length > 0 ? name : []));
+    return names.length === 0 || text === undefined ? [] : [["service", ...names, "--namespace", namespace]];
+  });
+  await Promise.all(
+    targets.map((target) =>
+      kubectl.call(["patch", ...target, ...flags]).catch((error: unknown) => {
+        if (!(error instanceof KubectlError)) throw error;
+      }),
+    ),
+  );
 }

@@ -91,7 +91,7 @@ export const alertmanagerSchema = mapping({
   runbooksUrl: httpUrl
     .optional()
     .describe(
-      "URL at which docs/runbooks is published, as prefix of the runbook links in notifications. Default: none, so links are relative paths.",
+      "URL at which docs/runbooks is published, as prefix of the runbook links in notifications. Default: the page of dashboards if it has an address, else the paths in node_modules.",
     ),
   outbound: list(outbound, "subnets and ports")
     .optional()

@@ -1,5 +1,5 @@
 import { type Requests, requests } from "./requests.tsx";
-import { ask, isWell, keyOf, lastState, type Workload, workloads } from "./stack.tsx";
+import { ask, isWell, keyOf, type Workload, workloads } from "./stack.tsx";
 
 /** A service of the stack, or one of another stack that reports requests. */
 export interface Service {
@@ -18,12 +18,10 @@ export async function services(): Promise<Service[]> {
     ask("quorum:workload_info"),
     workloads(),
     requests(),
-    lastState().then((stateOf) => stateOf("kube_namespace_annotations")),
+    ask("namespace:release:info"),
   ]);
   const byKey = new Map(running.map((workload) => [keyOf(workload), workload]));
-  const releases = new Map(
-    annotated.map(({ labels }) => [labels["namespace"], labels["annotation_quorum_dev_release"]]),
-  );
+  const releases = new Map(annotated.map(({ labels }) => [labels["namespace"], labels["release"]]));
   const found = new Map<string, Service & { workloads: Workload[] }>();
   const serviceOf = (namespace: string, name: string, itsRequests?: Requests) => {
     const key = `${namespace}/${name}`;

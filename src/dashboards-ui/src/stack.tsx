@@ -24,7 +24,7 @@ export async function ask(query: string): Promise<Sample[]> {
 }
 
 /** A function that returns the last known values of a metric of kube-state-metrics, all from the same scrape. */
-export async function lastState(): Promise<(metric: string) => Promise<Sample[]>> {
+async function lastState(): Promise<(metric: string) => Promise<Sample[]>> {
   const [scrape] = await ask(lastScrape);
   return async (metric) => (scrape === undefined ? [] : ask(asOfScrape(metric, scrape.value)));
 }

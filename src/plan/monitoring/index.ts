@@ -4,6 +4,7 @@ export * from "./grafana.ts";
 export {
   openedBy,
   releaseAnnotation,
+  releasedAtAnnotation,
   serviceFlags,
   namespacedResources,
   watchedResources,

@@ -28,12 +28,15 @@ export const namespacedResources = watchedResources.filter((resource) => !cluste
 /** Annotation of an exposed Service: the scheme and port of its link, such as http:3000. */
 export const openedBy = "quorum.dev/opened-by";
 
-/** Annotation of the apps' namespace: the latest release, such as `release 7 (3f2a1c9)`. */
+/** Annotation of the apps' namespace, or on a shared platform of their Services: the latest release, such as `release 7 (3f2a1c9)`. */
 export const releaseAnnotation = "quorum.dev/release";
+/** Its time, in seconds since 1970. */
+export const releasedAtAnnotation = "quorum.dev/released-at";
 
-/** Metrics for the home page: the two annotations, and the addresses of load balancers. */
+const ofRelease = `${releaseAnnotation},${releasedAtAnnotation}`;
+/** Metrics for the home page and for notifications: these annotations, and the addresses of load balancers. */
 export const serviceFlags = [
-  `--metric-annotations-allowlist=services=[${openedBy}],namespaces=[${releaseAnnotation}]`,
+  `--metric-annotations-allowlist=services=[${openedBy},${ofRelease}],namespaces=[${ofRelease}]`,
   "--metric-denylist=^kube_service_(created|info|labels|spec_.+)$",
 ];
 

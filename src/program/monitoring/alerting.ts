@@ -2,8 +2,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { Alertmanager, type ReceiverArgs } from "../../../components/monitoring/alertmanager.ts";
 import { calledService, namespaceRoleOf } from "../../plan/calls/index.ts";
 import { callUrl } from "../../plan/jobs/index.ts";
-import { alertmanagerWarnings, availabilityWarnings } from "../../plan/monitoring/rules/index.ts";
-import { stackUrls } from "../../plan/urls/index.ts";
+import { alertmanagerWarnings, availabilityWarnings, type MessageLinks } from "../../plan/monitoring/rules/index.ts";
+import { accessPoints, stackUrls } from "../../plan/urls/index.ts";
 import type { StackConfig } from "../load-config.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
@@ -27,10 +27,19 @@ export function createAlerting(context: StackContext, platform: Platform): void 
       receivers: receiverArgs(config),
       deadMansSwitch: deadMansSwitch && { ...deadMansSwitch, url: addressOf(deadMansSwitch, config) },
       externalUrl: stackUrls(config)["alertmanager"],
+      ...dashboardLinks(config),
       retainVolumes: config.storage.retain,
     },
     { provider },
   );
+}
+
+/** An address that only a load balancer knows is no link, so the notification then has the command that opens the page. */
+function dashboardLinks(config: StackConfig): Pick<MessageLinks, "dashboardsPart" | "dashboardsUrl"> {
+  const enabled = (["dashboards", "grafana"] as const).filter((part) => config.monitoring[part].enabled);
+  const urlOf = (part: string) => accessPoints(config, "").find(({ name }) => name === part)?.url;
+  const dashboardsPart = enabled.find((part) => urlOf(part) !== undefined) ?? enabled[0];
+  return { dashboardsPart, dashboardsUrl: dashboardsPart && urlOf(dashboardsPart) };
 }
 
 function stackKind({ platform, controlPlane }: StackConfig) {

@@ -20,7 +20,14 @@ import {
   scrapeRules,
 } from "../../plan/monitoring/scrape/index.ts";
 import { prometheusProblems, sizing, sizingText, withSampleLimits } from "../../plan/monitoring/sizing/index.ts";
-import { ingressBackends, quietRelabelling, serviceRules, workloadRules } from "../../plan/monitoring/rules/index.ts";
+import {
+  ingressBackends,
+  quietRelabelling,
+  serviceRules,
+  withRelease,
+  workloadRules,
+} from "../../plan/monitoring/rules/index.ts";
+import { mapValues } from "../../plan/util/index.ts";
 import { stackUrls } from "../../plan/urls/index.ts";
 import { podHosts } from "../../plan/services/index.ts";
 import { stackWorkloads } from "../../plan/workloads/index.ts";
@@ -84,7 +91,7 @@ function createPrometheus(context: StackContext, platform: Platform): void {
 export function rulesOf(config: StackContext["config"], jobs: readonly ScrapeJob[]): Readonly<Record<string, string>> {
   const { prometheus, alertmanager } = config.monitoring;
   return {
-    ...alertRules(prometheus.rules, prometheus),
+    ...mapValues(alertRules(prometheus.rules, prometheus), (text, name) => withRelease(name, text)),
     "configured-jobs": jobRules(stackWorkloads(config)),
     "configured-care": etcdJobRules(config.controlPlane),
     "configured-services": serviceRules(config.namespaces, config.services),

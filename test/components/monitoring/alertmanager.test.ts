@@ -99,6 +99,7 @@ describe("Alertmanager", () => {
       "--web.listen-address=:9093",
       "--web.route-prefix=/",
       "--dispatch.start-delay=60s",
+      "--enable-feature=receiver-name-in-metrics",
       "--cluster.listen-address=",
     ]);
     expect(await flags({ externalUrl: "https://alerts.example.com" })).toContain(

@@ -25,7 +25,7 @@ tests:
             exp_annotations:
               summary: Service shop is down
               description: >-
-                No pod of apps/shop is available: there is none, or all are down.
+                No pod of apps/shop is available, so its visitors and clients get no answer.
               runbook_url: docs/runbooks/service-down.md
       # None of several is up: the other alert covers that.
       - { eval_time: 150s, alertname: ServicePodDown, exp_alerts: [] }
@@ -48,7 +48,7 @@ tests:
             exp_annotations:
               summary: Service shop is down
               description: >-
-                No pod of apps/shop is available: there is none, or all are down.
+                No pod of apps/shop is available, so its visitors and clients get no answer.
               runbook_url: docs/runbooks/service-down.md
   - name: one of two pods is down with its node
     interval: 30s
@@ -254,7 +254,7 @@ tests:
             exp_annotations:
               summary: Service shop is down
               description: >-
-                No pod of apps/shop is available: there is none, or all are down.
+                No pod of apps/shop is available, so its visitors and clients get no answer.
               runbook_url: docs/runbooks/service-down.md
   - name: the only pod of a service is replaced, and starts in 5 minutes; later it is gone
     interval: 30s
@@ -278,7 +278,7 @@ tests:
             exp_annotations:
               summary: Service keycloak is down
               description: >-
-                No pod of apps/keycloak is available: there is none, or all are down.
+                No pod of apps/keycloak is available, so its visitors and clients get no answer.
               runbook_url: docs/runbooks/service-down.md
   - name: the only pod of a service is crash-looping, and responds to one scrape in eight
     interval: 30s
@@ -296,7 +296,7 @@ tests:
             exp_annotations:
               summary: Service shop is down
               description: >-
-                No pod of apps/shop is available: there is none, or all are down.
+                No pod of apps/shop is available, so its visitors and clients get no answer.
               runbook_url: docs/runbooks/service-down.md
   - name: kube-state-metrics is replaced, while a ready service has its metrics elsewhere
     interval: 30s

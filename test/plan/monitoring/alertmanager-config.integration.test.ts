@@ -7,6 +7,7 @@ import {
   alertmanagerFiles,
   type AlertmanagerSettings,
   linkTemplates,
+  type MessageLinks,
 } from "../../../src/plan/monitoring/rules/alertmanager-config.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
@@ -58,9 +59,16 @@ describe.skipIf(isMissing(amtool))("amtool", () => {
   });
   const over = { status: "resolved", endsAt: "2026-01-01T11:00:00Z" };
 
+  const published = { externalUrl: "https://alerts.example.com", runbooksUrl: "https://git.example.com/x" };
+
   /** Renders a template for alerts. */
-  function output(template: string, status: string, labels: Labels, alerts: readonly object[]): string {
-    const links = { externalUrl: "https://alerts.example.com", runbooksUrl: "https://git.example.com/x" };
+  function output(
+    template: string,
+    status: string,
+    labels: Labels,
+    alerts: readonly object[],
+    links: MessageLinks = published,
+  ): string {
     const { templates } = directoryOf(defaults, links);
     const data = join(temporaryDirectory(), "data.json");
     const common = { groupLabels: labels, commonLabels: labels, commonAnnotations: {}, externalURL: "http://x" };
@@ -83,10 +91,44 @@ describe.skipIf(isMissing(amtool))("amtool", () => {
         "Runbook: https://git.example.com/x/docs/runbooks/service-down.md",
         "Since 2026-01-01 10:00:00 UTC",
         "",
+        "Run: npx quorum status shop",
+        "",
         "No longer:",
         "- c is down, 2026-01-01 10:00:00 to 11:00:00 UTC",
       ].join("\n"),
     );
+  });
+
+  it.each<[MessageLinks, string, string]>([
+    [{}, "node_modules/quorum/docs/runbooks/service-down.md", ""],
+    [
+      { dashboardsPart: "dashboards" },
+      "node_modules/quorum/docs/runbooks/service-down.md",
+      "\nDashboards: npx quorum open dashboards --stack prod",
+    ],
+    [
+      { dashboardsPart: "dashboards", dashboardsUrl: "https://ops.example.com" },
+      "https://ops.example.com/runbooks/service-down.md",
+      "\nDashboards: https://ops.example.com/d/quorum-workloads?var-namespace=apps&var-service=shop",
+    ],
+  ])(
+    "with the links %j, it has the release, the command and what its reader can open",
+    (links, runbook, dashboards) => {
+      const alert = pod("a");
+      const released = { ...alert, annotations: { ...alert.annotations, release: "release 7 (3f2a1c9), 4m ago" } };
+      expect(output("text", "firing", { ...labels, stack: "prod" }, [released], links)).toBe(`a is down
+Why.
+Runbook: ${runbook}
+Since 2026-01-01 10:00:00 UTC
+
+Latest release: release 7 (3f2a1c9), 4m ago
+Run: npx quorum status shop --stack prod${dashboards}`);
+    },
+  );
+
+  it("leaves the URL of a user's runbook as it is", () => {
+    const own = pod("a", { annotations: { runbook_url: "https://wiki.example.com/a" } });
+    expect(output("text", "firing", labels, [own])).toContain("Runbook: https://wiki.example.com/a\n");
   });
 
   it("shows what is resolved, and in an email where to look", () => {

@@ -263,13 +263,12 @@ describe("inhibition", () => {
 describe("links in notifications", () => {
   it("are empty if no URL is known", () => {
     expect(linkTemplates({})).toContain('{{ define "quorum.link" }}{{ "" }}{{ end }}');
-    expect(linkTemplates({})).toContain('{{ define "quorum.runbooks" }}{{ "" }}{{ end }}');
   });
 
   it.each(["https://git.example.com/x", "https://git.example.com/x/"])(
     "put %s before a runbook's path",
     (runbooksUrl) => {
-      expect(linkTemplates({ runbooksUrl })).toContain('"quorum.runbooks" }}{{ "https://git.example.com/x/" }}');
+      expect(linkTemplates({ runbooksUrl })).toContain('{{ "https://git.example.com/x/" }}{{ end }}{{ . }}');
     },
   );
 

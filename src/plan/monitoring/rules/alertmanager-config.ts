@@ -45,6 +45,10 @@ export interface MessageLinks {
   readonly externalUrl?: string | undefined;
   /** Prefix for the path of a runbook. */
   readonly runbooksUrl?: string | undefined;
+  /** URL of the dashboards, if readers can open it. @default none */
+  readonly dashboardsUrl?: string | undefined;
+  /** The component with the dashboards; only `dashboards` also has the runbooks. @default none */
+  readonly dashboardsPart?: "dashboards" | "grafana" | undefined;
 }
 
 /** The configuration directory, and its files. */
@@ -57,6 +61,8 @@ export const alertmanagerFiles = {
 
 /** The alert that always fires (data/rules/watchdog.yaml). */
 export const watchdog = "Watchdog";
+/** The alert of `npx quorum alert test`, with the labels for its only receiver and for its own group. */
+export const testAlert = { name: "TestNotification", receiverLabel: "test_receiver", idLabel: "test_id" } as const;
 // The user's receivers have lower-case names.
 const nullReceiver = "Nobody";
 
@@ -106,6 +112,7 @@ export function alertmanagerConfig(settings: AlertmanagerSettings): string {
       repeat_interval: `${repeatHours}h`,
       routes: [
         watchdogRoute(settings),
+        ...Object.keys(receivers).map(testRoute),
         ...Object.entries(receivers).map(([receiver, { severities: desired, match = {} }]) => ({
           receiver,
           matchers: [...severityMatchers(desired, namedSeverities(receivers)), ...labelMatchers(match)],
@@ -139,6 +146,14 @@ function watchdogRoute({ deadMansSwitch: settings }: AlertmanagerSettings) {
     repeat_interval: `${Math.floor((intervalSeconds * 3) / 4)}s`,
   };
 }
+
+const testRoute = (receiver: string) => ({
+  receiver,
+  matchers: [`${testAlert.receiverLabel}="${receiver}"`],
+  group_by: ["alertname", testAlert.idLabel],
+  group_wait: "0s",
+  group_interval: "30s",
+});
 
 /** Receivers of critical alerts also get those with an unknown severity, so that an unexpected alert is never lost. */
 function severityMatchers(desired: readonly string[] | undefined, named: readonly string[]): string[] {
@@ -261,13 +276,37 @@ function integrations(name: string, { webhook, email, slack, pagerduty }: Receiv
 }
 
 /** Templates of the stack-specific links; the rest of a notification is in data/alertmanager/messages.tmpl. */
-export function linkTemplates({ externalUrl = "", runbooksUrl = "" }: MessageLinks): string {
-  const before = runbooksUrl === "" || runbooksUrl.endsWith("/") ? runbooksUrl : `${runbooksUrl}/`;
-  const link = externalUrl === "" ? "" : `${externalUrl.replace(/\/$/, "")}/#/alerts`;
-  const define = (name: string, text: string) =>
-    `{{ define "quorum.${name}" }}{{ ${JSON.stringify(text)} }}{{ end }}\n`;
-  const mail = `{{ define "quorum.mail" }}${template("text")}${link === "" ? "" : `\n\n${template("link")}`}\n{{ end }}\n`;
-  return `${define("runbooks", before)}${define("link", link)}${mail}`;
+export function linkTemplates({ externalUrl = "", runbooksUrl, dashboardsUrl, dashboardsPart }: MessageLinks): string {
+  const directory = (url: string) => (url.endsWith("/") ? url : `${url}/`);
+  const literal = (text: string) => `{{ ${JSON.stringify(text)} }}`;
+  const define = (name: string, body: string) => `{{ define "quorum.${name}" }}${body}{{ end }}\n`;
+  const dashboards = dashboardsUrl && directory(dashboardsUrl);
+  // Without a URL, the package has the runbooks.
+  const shipped =
+    dashboards !== undefined && dashboardsPart === "dashboards"
+      ? `${literal(dashboards)}{{ reReplaceAll "^docs/" "" . }}`
+      : "node_modules/quorum/{{ . }}";
+  const runbook =
+    runbooksUrl === undefined || runbooksUrl === ""
+      ? `{{ if match "^docs/runbooks/" . }}${shipped}{{ else }}{{ . }}{{ end }}`
+      : `{{ if not (match "://" .) }}${literal(directory(runbooksUrl))}{{ end }}{{ . }}`;
+  const ofService =
+    "{{ with .CommonLabels.service }}d/quorum-workloads?var-namespace={{ $.CommonLabels.namespace | urlquery }}&var-service={{ . | urlquery }}{{ end }}";
+  const command = dashboardsPart === undefined ? "" : `npx quorum open ${dashboardsPart}${template("stack")}`;
+  return [
+    define("runbook", runbook),
+    define("dashboard", dashboards === undefined ? command || literal("") : `${literal(dashboards)}${ofService}`),
+    define("next", dashboardsPart === undefined ? literal("") : `\nDashboards: ${template("dashboard")}`),
+    define(
+      "link",
+      externalUrl !== ""
+        ? literal(`${directory(externalUrl)}#/alerts`)
+        : dashboards
+          ? template("dashboard")
+          : literal(""),
+    ),
+    define("mail", `${template("text")}${externalUrl === "" ? "" : `\n\n${template("link")}`}\n`),
+  ].join("");
 }
 
 /**

@@ -3,6 +3,7 @@ export {
   alertmanagerConfig,
   alertmanagerFiles,
   linkTemplates,
+  testAlert,
   type MessageLinks,
   type Receiver,
   retentionHours,
@@ -19,3 +20,4 @@ export { type ParsedRule, rulesIn, seriesPresence } from "./series-presence.ts";
 export { serviceRules } from "./service-rules.ts";
 export { workloadRules } from "./workload-rules.ts";
 export { alertSilence, backupSilence } from "./silent-alerts.ts";
+export { withRelease } from "./release-annotation.ts";
