@@ -1,4 +1,5 @@
 import type { Engine, UpOptions } from "../engine/engine.ts";
+import { warnOfQuietFaults } from "./app/quiet-faults.ts";
 import { pinTags } from "./images/pin-tags.ts";
 import { chooseCluster } from "./options/choose-cluster.ts";
 import type { Options } from "./options/options.ts";
@@ -64,6 +65,7 @@ export function deployStack(run: Run, app: AppSource, hooks: DeployHooks = {}): 
     isLast && isCommand && steps.printExistingCluster,
     isLast && steps.verifyBackups,
     isLast && steps.verifyCertificates,
+    isLast && !isDev && warnOfQuietFaults,
     isLast && isCommand && steps.printOutputs,
   ]);
 }

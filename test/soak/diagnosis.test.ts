@@ -114,6 +114,23 @@ describe("up names, and status names again,", () => {
       ],
     ],
     [
+      "addresses in the code",
+      [
+        [
+          "local",
+          worker({ env: { FAULT: "localhost" } }),
+          exit,
+          /connects to localhost:8200, .* use store:8200 in its code.* add store to services\.local\.calls/,
+        ],
+        [
+          "in-code",
+          worker({ env: { FAULT: "host-in-code" } }),
+          exit,
+          /cannot resolve the host stor; .* did you mean store\? Then also add store to services\.in-code\.calls/,
+        ],
+      ],
+    ],
+    [
       "pods that never get ready",
       [
         ["port", fault("port"), logged("listening"), /listens on port 8201, but services\.port\.port is 8200/],
@@ -170,6 +187,27 @@ test("the advised directory lets the app start", async () => {
     services: { ...healthy, "read-only": { ...fault("write"), writable: ["/", "/app/cache"] } },
   });
   expect(code, output).toBe(0);
+});
+
+test("up and status name the faults of ready pods, until the advised volume keeps the database", async () => {
+  const notes = worker({ env: { FAULT: "sqlite", DATABASE: "/app/data/notes" }, writable: ["/app/data"] });
+  const retries = worker({ env: { FAULT: "retries", STORE_URL: "http://localhost:8200/" } });
+  const sections = { services: { ...healthy, notes, retries } };
+  const database = /warning: notes writes the SQLite database \/app\/data\/notes .* services\.notes\.volumes\.sqlite/;
+  const address = /retries connects to localhost:8200, .* use store:8200 in services\.retries\.env\.STORE_URL/;
+  const up = await stack.run(["up"], sections);
+  expect(up.code, up.output).toBe(0);
+  const status = await stack.run(["status"], sections);
+  for (const { output } of [up, status]) for (const line of [database, address]) expect(output).toMatch(line);
+  expect((await stack.run(["up"], sections)).output).not.toMatch(database);
+  const volumes = { sqlite: { mountPath: "/app/data", storageGiB: 1 } };
+  const fixed = { services: { ...healthy, notes: { ...notes, writable: [], volumes } } };
+  for (const command of ["up", "status"]) {
+    const { code, output } = await stack.run([command], fixed);
+    expect(code, output).toBe(0);
+    expect(output).not.toContain("SQLite");
+  }
+  await stack.down();
 });
 
 test("a failing migration shows its error, runs once, and can be repeated", async () => {

@@ -2,10 +2,11 @@ import type { Config } from "../../config/parse.ts";
 import { secondsBetween, serviceNamespaces, subjectOf } from "../../engine/diagnosis/cause.ts";
 import { diagnose, type Diagnosis } from "../../engine/diagnosis/diagnose.ts";
 import { Evidence } from "../../engine/diagnosis/evidence.ts";
+import { unkeptDatabases } from "../../engine/diagnosis/sqlite.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { servingKinds, specOf, statusOf } from "../../engine/kubernetes/live-fields.ts";
 import { hasSucceeded, readinessOf } from "../../engine/kubernetes/readiness.ts";
-import { selects } from "../../engine/kubernetes/workload-pods.ts";
+import { runningPodOf, selects } from "../../engine/kubernetes/workload-pods.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { unfinishedRestoreLines } from "../../plan/workloads/index.ts";
 import { mapLimited } from "../../system/concurrency.ts";
@@ -26,6 +27,8 @@ export interface WorkloadStatus {
   readonly state: string;
   /** The lines of its diagnosis; empty if nothing is wrong. */
   readonly problems: readonly string[];
+  /** Faults that leave its pods ready. @default none */
+  readonly warnings?: readonly string[];
   /** The fields that were added or changed with kubectl, such as `env[DEBUG]`. @default none */
   readonly kubectlFields?: readonly string[];
 }
@@ -39,6 +42,8 @@ export interface StatusSettings {
 
 /** Workloads that are diagnosed at a time: each may need processes. */
 const batchSize = 12;
+/** Up to this number of members, all are searched for SQLite databases, with a process in one pod of each. */
+const searchedMembers = 20;
 
 export async function readStatus(members: readonly Member[], settings: StatusSettings): Promise<WorkloadStatus[]> {
   const { kubectl, config, checksConnections } = settings;
@@ -49,12 +54,19 @@ export async function readStatus(members: readonly Member[], settings: StatusSet
     if (shown.length === 0) return absent(member, config);
     const rows = shown.map(async (workload) => {
       const checks = checksConnections(member);
-      const diagnosis = await diagnose(workload, { evidence, pods, services, checksConnections: checks });
-      const title = kind === "entry" ? `${name}/${workload.metadata.name}` : subjectOf(workload, services).name;
+      const subject = subjectOf(workload, services);
+      const pod =
+        kind !== "job" && (checks || members.length <= searchedMembers) ? runningPodOf(workload, pods) : undefined;
+      const [diagnosis, warnings] = await Promise.all([
+        diagnose(workload, { evidence, pods, services, checksConnections: checks }),
+        pod === undefined ? [] : unkeptDatabases(subject, pod, evidence),
+      ]);
+      const title = kind === "entry" ? `${name}/${workload.metadata.name}` : subject.name;
       return {
         name: title,
         kind,
         ...rowOf(workload, pods, diagnosis),
+        ...(warnings.length > 0 && { warnings }),
         ...kubectlFieldsOf(member.workloads.find((each) => each.kind === "CronJob" && kind === "job") ?? workload),
       };
     });

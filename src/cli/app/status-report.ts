@@ -34,7 +34,10 @@ export function statusLines(
     workloads.flatMap(({ name, kubectlFields }) =>
       kubectlFields === undefined ? [] : `${name} has ${list(kubectlFields)} from kubectl, not from the stack file`,
     ),
-    warnings.filter((warning) => !isNamed(warning)).map((warning) => `warning: ${warning}`),
+    [
+      ...workloads.flatMap((workload) => workload.warnings ?? []),
+      ...warnings.filter((warning) => !isNamed(warning)),
+    ].map((warning) => `warning: ${warning}`),
     metrics === undefined ? [] : metricLines(metrics),
   ];
   return [

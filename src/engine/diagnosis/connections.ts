@@ -1,7 +1,6 @@
 import { isIP } from "node:net";
 import { hostsIn, serviceNamed, within } from "../../plan/calls/index.ts";
 import { type Selector, selects } from "../../plan/objects/index.ts";
-import { didYouMean } from "../../plan/util/index.ts";
 import { podSpecOf, specOf, statusOf } from "../kubernetes/live-fields.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 import type { Cause, Subject } from "./cause.ts";
@@ -36,8 +35,10 @@ type Destination = { readonly port: number | undefined } & (
   { readonly address: string } | { readonly namespace: string; readonly labels: Readonly<Record<string, string>> }
 );
 
-const serviceSpecOf = (service: KubeObject) => service["spec"] as ServiceSpec;
-const namespaceOf = ({ metadata }: KubeObject): string => metadata.namespace ?? "default";
+export const serviceSpecOf = (service: KubeObject): ServiceSpec => service["spec"] as ServiceSpec;
+export const namespaceOf = ({ metadata }: KubeObject): string => metadata.namespace ?? "default";
+/** The namespaces of one stack differ by their Pod Security level. */
+export const stackOf = (namespace: string): string => namespace.replace(/-(baseline|privileged)$/, "");
 
 /** Why the connections that a pod is attempting get no answer, according to the deployed NetworkPolicies. */
 export async function unansweredCauses(
@@ -83,45 +84,12 @@ export async function blockedInLog(
   return [...new Map(causes.map((cause) => [cause.text, cause])).values()];
 }
 
-const unresolved =
-  /ENOTFOUND|EAI_AGAIN|no such host|Name or service not known|Name does not resolve|UnknownHost|could not (translate|resolve) host|failure in name resolution|getaddrinfo|host not found|bad address/i;
-
-/** The variable with a hostname that a process could not resolve. */
-export async function unknownHost(
-  subject: Subject,
-  pod: KubeObject,
-  log: readonly string[],
-  evidence: Evidence,
-): Promise<string[]> {
-  const errors = log.filter((line) => unresolved.test(line));
-  if (errors.length === 0) return [];
-  const services = await evidence.everywhere("services", namespaceOf(pod));
-  const unknown = variablesOf(pod)
-    .flatMap(({ name, hosts }) => hosts.map(({ host }) => ({ name, host })))
-    .filter(({ host }) => isIP(host) === 0 && host !== "localhost" && serviceAt(host, pod, services) === undefined);
-  const words = new Set(errors.flatMap((line) => line.split(/[^\w.-]+/)).map((word) => word.replace(/\.$/, "")));
-  // Python does not print the name; a public one is then unlikely to be the cause.
-  const found =
-    unknown.find(({ host }) => words.has(host)) ??
-    unknown.find(({ host }) => !host.includes(".") || /\.svc\b/.test(host));
-  if (found === undefined) return [];
-  const neighbours = services.filter((service) => namespaceOf(service) === namespaceOf(pod));
-  const near = didYouMean(
-    found.host.replace(/\..*/, ""),
-    neighbours.map(({ metadata }) => metadata.name),
-  );
-  const setting = subject.key === undefined ? `its variable ${found.name}` : `${subject.key}.env.${found.name}`;
-  return [
-    `the host ${found.host} does not exist; correct ${setting}${near === undefined ? "" : `: did you mean ${near}?`}`,
-  ];
-}
-
-function variablesOf(pod: KubeObject): { name: string; hosts: ReturnType<typeof hostsIn> }[] {
+export function variablesOf(pod: KubeObject): { name: string; hosts: ReturnType<typeof hostsIn> }[] {
   const variables = podSpecOf(pod).containers.flatMap(({ env = [] }) => env);
   return variables.map(({ name, value = "" }) => ({ name, hosts: hostsIn(value, name) }));
 }
 
-function serviceAt(host: string, pod: KubeObject, services: readonly KubeObject[]): KubeObject | undefined {
+export function serviceAt(host: string, pod: KubeObject, services: readonly KubeObject[]): KubeObject | undefined {
   const { service, namespace = namespaceOf(pod) } = serviceNamed(host) ?? {};
   return services.find((each) => each.metadata.name === service && namespaceOf(each) === namespace);
 }
@@ -154,13 +122,13 @@ async function connectionCause(subject: Subject, pod: KubeObject, end: SocketEnd
   return blocked(subject, where, entry, "outbound", isPrivate ? where : `port ${port}`);
 }
 
-function isBehind(pod: KubeObject, service: KubeObject): boolean {
+export function isBehind(pod: KubeObject, service: KubeObject): boolean {
   const { selector } = serviceSpecOf(service);
   if (selector === undefined || namespaceOf(service) !== namespaceOf(pod)) return false;
   return selects({ matchLabels: selector }, pod.metadata.labels ?? {});
 }
 
-async function serviceCause(
+export async function serviceCause(
   subject: Subject,
   pod: KubeObject,
   service: KubeObject,
@@ -178,11 +146,21 @@ async function serviceCause(
   if (name === "kubernetes" && namespace === "default")
     return blocked(subject, "the API server", "the permissions that it needs", "access");
   const behind = (await evidence.list("pods", "-n", namespace))?.find((each) => isBehind(each, service));
-  const target = called?.targetPort ?? written;
-  const containerPorts = behind === undefined ? [] : podSpecOf(behind).containers.flatMap(({ ports = [] }) => ports);
-  const port = typeof target === "string" ? containerPorts.find((each) => each.name === target)?.containerPort : target;
+  const port = await targetPortOf(service, called?.targetPort ?? written, evidence);
   const destination = { namespace, labels: behind?.metadata.labels ?? selector, port };
   return callCause(subject, pod, { name, port: called?.port ?? written }, destination, evidence);
+}
+
+/** The number of a Service's target port, which only its pods have if that is a name. */
+export async function targetPortOf(
+  service: KubeObject,
+  target: number | string | undefined,
+  evidence: Evidence,
+): Promise<number | undefined> {
+  if (typeof target !== "string") return target;
+  const behind = (await evidence.list("pods", "-n", namespaceOf(service)))?.find((each) => isBehind(each, service));
+  const ports = behind === undefined ? [] : podSpecOf(behind).containers.flatMap(({ ports = [] }) => ports);
+  return ports.find(({ name }) => name === target)?.containerPort;
 }
 
 async function callCause(
@@ -194,9 +172,7 @@ async function callCause(
 ): Promise<Cause> {
   const withPort = (host: string, port: number | undefined) => (port === undefined ? host : `${host}:${port}`);
   const { namespace } = destination;
-  // The namespaces of one stack differ by their Pod Security level.
-  const base = (name: string) => name.replace(/-(baseline|privileged)$/, "");
-  const isOfStack = base(namespace) === base(namespaceOf(pod));
+  const isOfStack = stackOf(namespace) === stackOf(namespaceOf(pod));
   const host = isOfStack ? called.name : `${called.name}.${namespace}`;
   const where = withPort(host, called.port);
   if (await allows(pod, destination, evidence))

@@ -2,6 +2,7 @@ import { podsOf } from "../kubernetes/workload-pods.ts";
 import { type ContainerStatus, podSpecOf, specOf, statusOf, trueCondition } from "../kubernetes/live-fields.ts";
 import { hasSucceeded, readinessOf } from "../kubernetes/readiness.ts";
 import type { KubeObject } from "../runtime/objects.ts";
+import { recentWrongAddresses } from "./addresses.ts";
 import { type Cause, secondsBetween, type ServiceNamespaces, type Subject, subjectOf } from "./cause.ts";
 import { unansweredCauses } from "./connections.ts";
 import type { Evidence } from "./evidence.ts";
@@ -111,8 +112,12 @@ async function causesOf(subject: Subject, pod: KubeObject, evidence: Evidence): 
   );
   // All containers of a pod have the same sockets.
   const reader = running.find(({ name }) => name === main) ?? running.at(-1);
-  const [read, ...exits] = await Promise.all([
+  const [read, wrong, ...exits] = await Promise.all([
     reader && evidence.sockets(pod, reader.name),
+    // The cause of an exit has those of its own log.
+    reader !== undefined && reader.name === main && !hasExited(pod, reader)
+      ? recentWrongAddresses(subject, pod, main, evidence)
+      : [],
     ...containers.map(async (status) =>
       hasExited(pod, status) ? exitCause(subject, pod, status, evidence) : undefined,
     ),
@@ -128,8 +133,8 @@ async function causesOf(subject: Subject, pod: KubeObject, evidence: Evidence): 
     const exit = exits[index];
     const unready = isUnready ? await unreadyCause(subject, pod, status, sockets, evidence) : undefined;
     const waiting = waitingCause(subject, pod, status);
-    // A restart by a probe has the same cause as the next one; a process that has crashed is not just slow.
-    const since = unready?.id === "slow" && exit !== undefined ? undefined : unready;
+    // A restart by a probe has the same cause as the next one; a process that has crashed, or retries a wrong address, is not just slow.
+    const since = unready?.id === "slow" && (exit !== undefined || wrong.length > 0) ? undefined : unready;
     const own = waiting === undefined ? [since && exit?.id === "restarted" ? undefined : exit, since] : [waiting];
     return own
       .filter((cause) => cause !== undefined)
@@ -139,5 +144,5 @@ async function causesOf(subject: Subject, pod: KubeObject, evidence: Evidence): 
           : { ...cause, id: `${cause.id} of ${status.name}`, text: `(container ${status.name}) ${cause.text}` },
       );
   });
-  return [...calls, ...(await Promise.all(causes)).flat()];
+  return [...calls, ...wrong, ...(await Promise.all(causes)).flat()];
 }

@@ -81,6 +81,29 @@ export class Evidence {
   }
 
   /**
+   * What a running container has logged in the last minutes, without secrets.
+   *
+   * @param isRelevant saves reading the Secrets for most logs, which are then returned empty
+   */
+  async recentLog(
+    pod: KubeObject,
+    container: string,
+    isRelevant: (log: string) => boolean,
+  ): Promise<readonly string[]> {
+    const log = await this.#onPod("logs", pod, ["-c", container, `--tail=${logLines}`, "--since=5m"]).catch(
+      withoutAnswer,
+    );
+    if (log === undefined || !isRelevant(log)) return [];
+    return (await logMask(this.#kubectl, pod))?.(log).split("\n") ?? [];
+  }
+
+  /** The output of a script in a container; empty if its image has no shell, or exec is forbidden. */
+  async shell(pod: KubeObject, container: string, script: string, args: readonly string[]): Promise<string> {
+    const command = ["-c", container, "--", "sh", "-c", script, "sh", ...args];
+    return (await this.#onPod("exec", pod, command).catch(withoutAnswer)) ?? "";
+  }
+
+  /**
    * The TCP sockets of a pod.
    *
    * @returns undefined if its image has no `cat`, exec is forbidden, or they are the node's; `later` if its container has just ended, or its node is slow

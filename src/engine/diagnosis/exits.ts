@@ -1,8 +1,9 @@
 import { minReadySeconds } from "../../plan/services/index.ts";
 import { type ContainerStatus, containerOf, type LiveProbe, podSpecOf } from "../kubernetes/live-fields.ts";
 import type { KubeObject } from "../runtime/objects.ts";
+import { wrongAddresses } from "./addresses.ts";
 import { type Cause, duration, secondsBetween, settingOf, type Subject } from "./cause.ts";
-import { blockedInLog, unknownHost } from "./connections.ts";
+import { blockedInLog } from "./connections.ts";
 import { type Evidence, lastSeen } from "./evidence.ts";
 import { excerpt, logHints, memorySetting } from "./log-hints.ts";
 import { failedProbe, probeSeconds } from "./probes.ts";
@@ -60,20 +61,17 @@ export async function exitCause(
     const text = `was restarted${after}, as it ${failedProbe(subject, container, probe.message ?? "")}`;
     return { ...common, id: "restarted", state: "fails its probe", text, quoted: excerpt(log).slice(-5) };
   }
-  const hints = [
-    ...(exitCode === 0 ? [mustKeepRunning(subject)] : []),
-    ...logHints(subject, container, log),
-    ...(await unknownHost(subject, pod, log, evidence)),
-  ];
-  const blocked = await blockedInLog(subject, pod, log, evidence);
+  const hints = [...(exitCode === 0 ? [mustKeepRunning(subject)] : []), ...logHints(subject, container, log)];
+  const wrong = await wrongAddresses(subject, pod, log, evidence);
+  const calls = wrong.length > 0 ? wrong : await blockedInLog(subject, pod, log, evidence);
   return {
     ...common,
     id: `exit ${exitCode}`,
     state: podSpecOf(pod).restartPolicy === "Never" ? "failed" : "crashing",
     text: `exited with code ${exitCode ?? "unknown"}${after}${log.length === 0 ? ", without output" : "; its last lines:"}`,
     quoted: excerpt(log),
-    hints: [...hints, ...blocked.map(({ text }) => `it ${text}`)],
-    lacksServer: blocked.length === 0 && /refused|is starting up/i.test(log.join("\n")),
+    hints: [...hints, ...calls.map(({ text }) => `it ${text}`)],
+    lacksServer: calls.length === 0 && /refused|is starting up/i.test(log.join("\n")),
   };
 }
 

@@ -65,7 +65,7 @@ const variableIn = (line: string): string | undefined =>
   )?.[0];
 
 /** Directories that usually have an image's programs: an empty one in their place hides those. */
-const codeDirectory =
+export const codeDirectory =
   /^\/((usr\/src\/|var\/|home\/[^/]+\/|opt\/)?(app|src|code|srv|workspace|rails)|var\/www(\/html)?|usr(\/local)?(\/s?bin|\/lib)?|s?bin|lib|etc|opt(\/[^/]+)?|var|home)?$/;
 
 function unwritablePath(

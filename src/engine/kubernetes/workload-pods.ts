@@ -23,6 +23,13 @@ export function podsOf(owner: KubeObject, pods: readonly KubeObject[]): KubeObje
   return mine.filter((pod) => revisionOf(pod) === revisionOf(mine[0] ?? pod));
 }
 
+/** The latest running pod of a workload that is not being deleted. */
+export function runningPodOf(owner: KubeObject, pods: readonly KubeObject[]): KubeObject | undefined {
+  return podsOf(owner, pods).find(
+    (pod) => statusOf(pod).phase === "Running" && pod.metadata.deletionTimestamp === undefined,
+  );
+}
+
 export function newestFirst(objects: readonly KubeObject[]): KubeObject[] {
   return objects.toSorted((a, b) => created(b).localeCompare(created(a)));
 }

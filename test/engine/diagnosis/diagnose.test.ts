@@ -190,6 +190,118 @@ describe("a crash", () => {
   });
 });
 
+describe("a wrong address", () => {
+  const hintsOf = async (log: string, more: Scene = {}) =>
+    (await linesOf({ state: crashed(), log, ...more }))
+      .split("\n")
+      .slice(1)
+      .filter((line) => !line.startsWith("  | "))
+      .join("\n");
+  const withEnv = (env: Record<string, string>) => ({
+    container: { env: Object.entries(env).map(([name, value]) => ({ name, value })) },
+  });
+  const inCode = "its code, or services.web.env, .secrets or .config";
+  const nginx = (upstream: string, host: string) =>
+    `[error] 7#7: *1 connect() failed (111: Connection refused) while connecting to upstream, client: 10.0.0.1, upstream: "http://${upstream}/", host: "${host}"`;
+
+  test.each([
+    "Error: connect ECONNREFUSED 127.0.0.1:8200",
+    "AggregateError [ECONNREFUSED]:\n    Error: connect ECONNREFUSED ::1:8200",
+    'psycopg2.OperationalError: connection to server at "localhost" (::1), port 8200 failed: Connection refused',
+    'psycopg.OperationalError: connection failed: connection to server at "127.0.0.1", port 8200 failed: Connection refused',
+    'could not connect to server: Connection refused\n\tIs the server running on host "localhost" (127.0.0.1) and accepting\n\tTCP/IP connections on port 8200?',
+    'PG::ConnectionBad: connection to server on socket "/var/run/postgresql/.s.PGSQL.8200" failed: No such file or directory',
+    "OSError: [Errno 111] Connect call failed ('127.0.0.1', 8200)",
+    "redis.exceptions.ConnectionError: Error 111 connecting to localhost:8200. Connection refused.",
+    "redis.exceptions.ConnectionError: Error 99 connecting to localhost:8200. Cannot assign requested address.",
+    "ConnectionError: HTTPConnectionPool(host='localhost', port=8200): Max retries exceeded with url: / ([Errno 111] Connection refused)",
+    "dial tcp [::1]:8200: connect: connection refused",
+    'Errno::ECONNREFUSED: Connection refused - connect(2) for "localhost" port 8200',
+    "Mysql2::Error::ConnectionError: Can't connect to MySQL server on '127.0.0.1:8200' (111)",
+    "org.postgresql.util.PSQLException: Connection to localhost:8200 refused. Check that the hostname and port are correct",
+    "io.netty.channel.AbstractChannel$AnnotatedConnectException: Connection refused: localhost/127.0.0.1:8200",
+    "RedisConnectionException: Unable to connect to localhost/<unresolved>:8200",
+    "cURL error 7: Failed to connect to localhost port 8200 after 0 ms: Couldn't connect to server",
+    "Predis\\Connection\\ConnectionException: Connection refused [tcp://127.0.0.1:8200]",
+    nginx("127.0.0.1:8200", "shop.example.com"),
+  ])("%j is localhost instead of a service", async (log) => {
+    expect(await hintsOf(log)).toBe(
+      `  it connects to localhost:8200, which is its own pod; use store:8200 in ${inCode}, and add store to services.web.calls`,
+    );
+  });
+
+  test.each<[string, Record<string, string>]>([
+    ["connect ECONNREFUSED 127.0.0.1:8200", { STORE: "http://localhost:8200/" }],
+    ["SQLSTATE[HY000] [2002] Connection refused in /app/db.php:12", { STORE_HOST: "127.0.0.1", STORE_PORT: "8200" }],
+    ["ConnectionRefusedError: [Errno 111] Connection refused", { STORE: "amqp://localhost:8200" }],
+  ])("%j is traced to its variable", async (log, env) => {
+    expect(await hintsOf(log, { ...withEnv(env), egress: [toStore] })).toMatch(
+      /use store:8200 in services\.web\.env\.STORE(_HOST)?$/,
+    );
+  });
+
+  test.each<[string, Scene]>([
+    ["connect ECONNREFUSED 127.0.0.1:4318", {}],
+    ["connect ECONNREFUSED 127.0.0.1:6379", {}],
+    ["connect ECONNREFUSED 127.0.0.1:8200", { sidecar: { ports: [{ containerPort: 8200 }] } }],
+    ["listening on localhost:8200\npanic: no prices", {}],
+    [nginx("10.96.0.7:8200", "localhost:8200"), { egress: [toStore] }],
+    ["[Errno 111] Connection refused", withEnv({ PUBLIC_URL: "http://localhost:8200" })],
+    ["Connection to queue:5672 refused", withEnv({ STORE: "amqp://localhost:8200" })],
+    ["getaddrinfo ENOTFOUND store", withEnv({ NODE_ENV: "production" })],
+  ])("%j is none", async (log, scene) => {
+    expect(await hintsOf(log, scene)).toBe("");
+  });
+
+  test.each([
+    "Error: getaddrinfo ENOTFOUND stor",
+    "Error: getaddrinfo EAI_AGAIN stor",
+    'psycopg2.OperationalError: could not translate host name "stor" to address: Name or service not known',
+    "psycopg.OperationalError: failed to resolve host 'stor': [Errno -2] Name or service not known",
+    "redis.exceptions.ConnectionError: Error -2 connecting to stor:6379. Name or service not known.",
+    "ConnectionError: HTTPConnectionPool(host='stor', port=80): Max retries exceeded ([Errno -2] Name or service not known)",
+    "dial tcp: lookup stor on 10.96.0.10:53: no such host",
+    "dial tcp: lookup stor on 10.96.0.10:53: server misbehaving",
+    "Failed to open TCP connection to stor:80 (getaddrinfo: Name or service not known) (SocketError)",
+    "getaddrinfo: Name or service not known (redis://stor:6379) (Redis::CannotConnectError)",
+    "Mysql2::Error::ConnectionError: Unknown MySQL server host 'stor' (-2)",
+    "Caused by: java.net.UnknownHostException: stor: Name or service not known",
+    "java.net.UnknownHostException: Failed to resolve 'stor' [A(1)] after 4 queries",
+    "php_network_getaddresses: getaddrinfo for stor failed: Name or service not known",
+    "cURL error 6: Could not resolve host: stor (see https://curl.haxx.se/libcurl/c/libcurl-errors.html)",
+    'nginx: [emerg] host not found in upstream "stor:80" in /etc/nginx/conf.d/default.conf:5',
+    "[error] 7#7: *1 stor could not be resolved (3: Host not found), client: 10.0.0.1",
+  ])("%j is an unknown host in the code", async (log) => {
+    expect(await hintsOf(log, withEnv({ NODE_ENV: "production" }))).toBe(
+      `  it cannot resolve the host stor; correct ${inCode}: did you mean store? Then also add store to services.web.calls`,
+    );
+  });
+
+  test("that Node.js does not log is traced to a variable, or else is probable", async () => {
+    const log =
+      "TypeError: fetch failed\n  [cause]: AggregateError [ECONNREFUSED]: \n    [errors]: [ [Error], [Error] ]";
+    const variable = withEnv({ API: "http://localhost:8200" });
+    expect(await linesOf({ ...serving, log, ...variable })).toContain("use store:8200 in services.web.env.API");
+    expect(await hintsOf(log)).toContain("it probably connects to localhost");
+  });
+
+  test("that is like no service's name gets the names, unless it is public", async () => {
+    expect(await hintsOf("ENOTFOUND postgres")).toMatch(/: use store, and have that in services\.web\.calls$/);
+    expect(await hintsOf("ENOTFOUND api.example.com")).toMatch(/api\.example\.com; correct its code.*config$/);
+  });
+
+  test("is named for a process that retries, instead of its slow start", async () => {
+    const lines = await linesOf({ state: runs(30), sockets: [], log: "connect ECONNREFUSED 127.0.0.1:8200" });
+    expect(lines).toMatch(/^web connects to localhost:8200, [^\n]*calls$/);
+  });
+
+  test("is named for a ready pod, but not a public name or a secret", async () => {
+    expect(await linesOf({ ...serving, log: "ENOTFOUND stor" })).toMatch(/^web cannot resolve the host stor;/);
+    expect(await linesOf({ ...serving, log: "ENOTFOUND hook.example.com" })).toBe("");
+    expect(await linesOf({ ...serving, log: "ENOTFOUND s3cret-value" })).toBe("");
+  });
+});
+
 const unschedulable = (message: string) => ({
   phase: "Pending",
   conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable", message }],
