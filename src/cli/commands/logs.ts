@@ -1,10 +1,12 @@
+import type { Config } from "../../config/parse.ts";
 import { keptLines } from "../../engine/diagnosis/job-failure.ts";
 import { isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { interrupt } from "../../system/process.ts";
 import { followMembers, linePrinter } from "../app/follow-logs.ts";
-import { type Member, readMembers, selectMembers } from "../app/live-app.ts";
+import { type LiveMember, type Member, readMembers, selectMembers } from "../app/live-app.ts";
 import { type LogLine, PodLogs } from "../app/pod-logs.ts";
+import type { LogStore } from "../app/stored-logs.ts";
 import { openOwnStack } from "../open-cluster.ts";
 import { readWords } from "../options/options.ts";
 import { printLine, printToStderr } from "../output.ts";
@@ -26,16 +28,21 @@ export async function logs(argv: string[]): Promise<number> {
     readMembers(kubectl, members, "pods"),
     linesOfStoppedRuns(kubectl, members, tail),
   ]);
-  const printed = await podLogs.printPresent(
-    live,
-    tail,
-    kept.filter(({ time }) => since === undefined || new Date(time) >= since),
-  );
+  const { victoriaLogs, loki } = config.monitoring;
+  const store = victoriaLogs.enabled ? "victoriaLogs" : loki.enabled ? "loki" : undefined;
+  const stored =
+    since === undefined || store === undefined ? [] : await storedLines(kubectl, { config, store }, live, since);
+  const isStored = new Set(stored.map(({ source }) => source));
+  const printed = await podLogs.printPresent(live, tail, [
+    ...[...Map.groupBy(stored, ({ source }) => source).values()].flatMap((lines) =>
+      lines.toSorted((a, b) => a.time.localeCompare(b.time)).slice(tail === -1 ? 0 : -tail),
+    ),
+    ...kept.filter(({ source, time }) => !isStored.has(source) && (since === undefined || new Date(time) >= since)),
+  ]);
   if (options.follow !== true) {
-    const store = config.monitoring.victoriaLogs.enabled ? "victoriaLogs" : config.monitoring.loki.enabled && "grafana";
-    const older =
-      store === false ? "" : `; for those of deleted pods: npx quorum open ${store} --stack ${options.stack}`;
-    if (printed === 0) printToStderr(`no pod has log lines${since === undefined ? "" : " from that time"}${older}`);
+    const none = since === undefined ? "no pod has log lines" : "no pod has log lines from that time";
+    const older = store !== undefined && since === undefined ? "; for those of deleted pods, add --since 1d" : "";
+    if (printed === 0) printToStderr(`${none}${older}`);
     return 0;
   }
   // As in `| grep -m1`.
@@ -44,6 +51,22 @@ export async function logs(argv: string[]): Promise<number> {
     if (!(error instanceof Interrupted)) throw error;
   });
   return 0;
+}
+
+/** The lines of deleted pods. If the store does not answer, those of the existing pods are still useful. */
+async function storedLines(
+  kubectl: Kubectl,
+  settings: { readonly config: Config; readonly store: LogStore },
+  members: readonly LiveMember[],
+  since: Date,
+): Promise<LogLine[]> {
+  const { readDeletedPods } = await import("../app/stored-logs.ts");
+  const warn = (line: string) => printToStderr(`warning: ${line}`);
+  return readDeletedPods(kubectl, { ...settings, warn }, members, since).catch((error: unknown) => {
+    if (error instanceof Interrupted) throw error;
+    warn(`the lines of deleted pods are missing, as the log store is unavailable: ${(error as Error).message}`);
+    return [];
+  });
 }
 
 /** The last lines that `job run` has kept of runs whose pods were deleted at their deadline. */

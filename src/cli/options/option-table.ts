@@ -82,7 +82,11 @@ export const optionTable = {
   "show-secrets": { type: "boolean", help: "print secret outputs instead of [secret]" },
   watch: { type: "boolean", short: "w", help: "keep showing it, with blocked connections, until Ctrl-C" },
   follow: { type: "boolean", short: "f", help: "keep printing new lines, also of new pods, until Ctrl-C" },
-  since: { type: "string", value: "TIME", help: "only the lines of this last time, such as 10m or 2h" },
+  since: {
+    type: "string",
+    value: "TIME",
+    help: "only the lines of this last time, such as 10m or 2h; with a log store, also those of deleted pods",
+  },
   tail: { type: "string", value: "NUMBER|all", help: "lines of each container (default: 100; all with --since)" },
   port: {
     type: "string",

@@ -2,7 +2,7 @@ import type { IncomingMessage } from "node:http";
 import { request as secureRequest } from "node:https";
 import { text as textOf } from "node:stream/consumers";
 import type { Config } from "../../config/parse.ts";
-import { authoritySecret, serverName, serves } from "../../plan/catalog/index.ts";
+import { authoritySecret, serverName, serves, type TlsServer } from "../../plan/catalog/index.ts";
 import type { KubectlClient } from "../../system/kubectl.ts";
 import { forwardPort } from "../../system/port-forward.ts";
 import { readObject } from "./cluster-reads.ts";
@@ -25,10 +25,7 @@ export interface PartConnection extends Disposable {
 
 const responseMilliseconds = 15_000;
 
-export function partEndpoint(
-  part: "prometheus" | "alertmanager",
-  { namespaces, monitoring }: EndpointSettings,
-): PartEndpoint {
+export function partEndpoint(part: TlsServer, { namespaces, monitoring }: EndpointSettings): PartEndpoint {
   const tls = { serverName: serverName(part, namespaces), secret: authoritySecret };
   return { namespace: namespaces.monitoring, tls: serves(part, monitoring) ? tls : undefined };
 }

@@ -10,6 +10,7 @@ import {
   victoriaLogsFlags,
   victoriaLogsKey,
 } from "../../../src/plan/monitoring/logs/victoria-logs.ts";
+import { maxStoredLines, searchDeletedPods } from "../../../src/cli/app/stored-logs.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { freePort } from "../../support/free-port.ts";
 import { collector, RunningGateway } from "./running-gateway.ts";
@@ -80,6 +81,47 @@ describe.skipIf([program, collector].some(isMissing))("the real VictoriaLogs", (
     });
     expect(await search('{namespace="apps", app="shop"} level:warn')).toHaveLength(1);
     expect(await search('{namespace="apps", app="shop"} level:error')).toEqual([]);
+  });
+
+  test("gives `logs --since` the latest lines of a service's deleted pods, and no others", async () => {
+    const now = Math.floor(Date.now() / 1000) * 1000;
+    const line = (pod: string, _msg: string, secondsAgo: number, more = {}) => ({
+      ...{ source: "pods", namespace: "apps", app: "web", container: "web", pod, _msg },
+      ...{ _time: new Date(now - secondsAgo * 1000).toISOString(), ...more },
+    });
+    const lines = [
+      line("web-1-gone", "Error: no database\n  at start", 60),
+      line("web-1-gone", "too early", 7200),
+      line("web-1-gone", "of the sidecar", 60, { container: "istio-proxy" }),
+      line("web-2-alive", "of an existing pod", 60),
+      line("web-worker-1", "of another service", 60, { app: "web-worker" }),
+      ...Array.from({ length: maxStoredLines + 1 }, (_, n) =>
+        line("busy-1", `line ${n}`, 60 - n / 1000, { app: "busy" }),
+      ),
+    ];
+    await fetch(`${url}/insert/jsonline?_stream_fields=source,namespace,app,pod,container`, {
+      method: "POST",
+      headers: { "content-type": "application/stream+json" },
+      body: lines.map((one) => JSON.stringify(one)).join("\n"),
+    });
+    await vi.waitUntil(async () => (await search("source:pods")).length === lines.length, hangMillis);
+    const pods = [{ apiVersion: "v1", kind: "Pod", metadata: { name: "web-2-alive" } }];
+    const of = (name: string) =>
+      searchDeletedPods(
+        "victoriaLogs",
+        async (path) => (await fetch(`${url}${path}`)).text(),
+        { name, namespace: "apps", kind: "service", pods },
+        new Date(now - 3_600_000),
+      );
+    const time = new Date(now - 60_000).toISOString().replace("Z", "000000Z");
+    expect(await of("web")).toEqual({
+      lines: ["Error: no database", "  at start"].map((text) => ({ source: "web-gone", time, text })),
+      isComplete: true,
+    });
+    const busy = await of("busy");
+    expect(busy.isComplete).toBe(false);
+    expect(busy.lines.map(({ text }) => text)).toContain(`line ${maxStoredLines}`);
+    expect(busy.lines.map(({ text }) => text)).not.toContain("line 0");
   });
 
   test("serves its UI, and allows no cross-origin reads", async () => {
