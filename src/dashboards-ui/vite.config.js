@@ -30,13 +30,13 @@ const noFederation = {
 };
 
 /** Replaces a string in a module of a dependency, and fails the build if an update has removed it. */
-const patched = (id, text, replacement) => ({
+const patched = (id, text, replacement, imports = "") => ({
   name: "patched",
   transform: {
     filter: { id },
     handler(code, file) {
       if (!code.includes(text)) this.error(`${file} no longer has ${text}`);
-      return code.replace(text, replacement);
+      return imports + code.replace(text, replacement);
     },
   },
 });
@@ -55,11 +55,19 @@ const binaryBytes = [
   ),
 ];
 
+/** Perses 0.52 has no annotations, and its panel does not pass on the chart's function that changes the options. */
+const releaseMarks = patched(
+  /lib\/TimeSeriesChartBase\.js$/,
+  "__experimentalEChartsOptionsOverride }, ref) {",
+  "__experimentalEChartsOptionsOverride = useReleaseMarks() }, ref) {",
+  `import { useReleaseMarks } from ${JSON.stringify(join(import.meta.dirname, "src/release-marks.tsx"))};`,
+);
+
 export default defineConfig({
   base: "/dashboards/",
   // Some of Perses' packages were written for a bundler that has it.
   define: { global: "globalThis" },
-  plugins: [noFederation, binaryBytes, compressed],
+  plugins: [noFederation, binaryBytes, releaseMarks, compressed],
   build: {
     target: "es2022",
     chunkSizeWarningLimit: 3000,

@@ -74,13 +74,16 @@ function summaryOf(file: string, { sections, todos, cluster }: Written): string[
     const names = Object.keys(sections[section] ?? {});
     return names.length === 0 ? [] : `${section}: ${names.join(", ")}`;
   });
-  const logs = cluster.controlPlane === undefined ? "logs are not stored, and " : "";
+  const isShared = cluster.controlPlane === undefined && cluster.hasPrometheus !== true;
   return [
     `${file} is written; ${contents.join("; ")}`,
     ...(todos.length === 0 ? [] : [`${count(todos.length, "open decision")}: see the comments with TODO in that file`]),
+    ...(isShared
+      ? ["not measured on a shared cluster: the history of CPU, memory and volumes; logs are not stored"]
+      : []),
     cluster.hasPrometheus === true
       ? "monitoring: the cluster's Prometheus gets the alerts"
-      : `monitoring: ${logs}no one is notified of alerts yet; add quorum:monitoring.alertmanager.receivers`,
+      : "monitoring: no one is notified of alerts yet; add quorum:monitoring.alertmanager.receivers",
   ];
 }
 

@@ -6,9 +6,10 @@ import { Link as RouterLink } from "react-router-dom";
 import { dashboardOf, podsOf } from "./alert-links.ts";
 import { aboutOf, alerts, type SeenAlert } from "./alerts.tsx";
 import { DashboardList } from "./dashboard-list.tsx";
-import { type Service, services } from "./services.tsx";
+import { type Check, missingMeasurements, type Service, services } from "./services.tsx";
 import { useSite } from "./site.tsx";
-import { addresses, isWell, keyOf, type Workload, workloads } from "./stack.tsx";
+import { addresses, keyOf, type Workload, workloads } from "./stack.tsx";
+import { highErrorRatio, verdictOf } from "./verdict.ts";
 
 const refetchInterval = 15_000;
 /** Those with a problem are first. */
@@ -21,20 +22,33 @@ export function Front() {
   const told = useQuery({ queryKey: ["alerts"], queryFn: alerts, refetchInterval });
   const served = useQuery({ queryKey: ["services"], queryFn: services, refetchInterval });
   const opened = useQuery({ queryKey: ["addresses"], queryFn: addresses, refetchInterval });
+  const missing = useQuery({ queryKey: ["missing"], queryFn: missingMeasurements, refetchInterval });
   useEffect(() => {
     document.title = `Stack ${stack.name}`;
   }, [stack]);
-  const problem = runs.error ?? told.error;
+  const problem = runs.error ?? told.error ?? served.error ?? missing.error;
   const listed = (served.data ?? []).slice(0, mostServices);
   const isListed = new Set(listed.flatMap((service) => service.workloads.map(keyOf)));
   const firing = (told.data ?? []).filter(({ fires }) => fires);
   const resolved = (told.data ?? []).filter(({ fires }) => !fires);
+  const verdict =
+    problem === null &&
+    runs.data &&
+    told.data &&
+    served.data &&
+    missing.data &&
+    verdictOf({
+      workloads: runs.data,
+      alerts: firing.filter(({ severity }) => severity !== "info").length,
+      services: served.data,
+      missing: missing.data,
+    });
   const urls = Object.entries({ ...stack.urls, ...ofOthers(opened.data, stack.urls) });
   return (
     <Box sx={{ p: { xs: 2, sm: 3 }, maxWidth: 1150 }}>
       <Typography variant="h1" sx={{ mb: 1, display: { xs: "none", sm: "block" } }}>{`Stack ${stack.name}`}</Typography>
       {problem !== null && <Alert severity="error">{String((problem as Error).message)}</Alert>}
-      {runs.data !== undefined && told.data !== undefined && <Verdict runs={runs.data} told={told.data} />}
+      {verdict && <Alert severity={verdict.severity}>{verdict.text}</Alert>}
       {listed.length > 0 && (
         <Part title="Services">
           {listed.map((service) => (
@@ -114,20 +128,6 @@ function ofOthers(opened: Readonly<Record<string, string>> = {}, own: Readonly<R
   return Object.fromEntries(Object.entries(opened).filter(([, url]) => !known.has(placeOf(url))));
 }
 
-function Verdict({ runs, told }: { readonly runs: readonly Workload[]; readonly told: readonly SeenAlert[] }) {
-  // Without metrics of pods, their health is unknown.
-  if (runs.length === 0 && told.every(({ fires }) => !fires)) return null;
-  const waiting = runs.filter((workload) => !isWell(workload)).length;
-  const firing = told.filter(({ fires, severity }) => fires && severity !== "info").length;
-  if (waiting + firing === 0)
-    return <Alert severity="success">Healthy: all pods are ready, and no alert is firing.</Alert>;
-  const faults = [
-    ...(waiting > 0 ? [`${waiting} of ${runs.length} workloads ${waiting === 1 ? "lacks" : "lack"} ready pods`] : []),
-    ...(firing > 0 ? [`${firing} ${firing === 1 ? "alert fires" : "alerts fire"}`] : []),
-  ];
-  return <Alert severity="warning">{`${faults.join(", ")}.`}</Alert>;
-}
-
 function Fired(alert: SeenAlert) {
   const { dashboards, hasRunbooks, links } = useSite();
   const { name, severity, fires, since, until, summary = "", runbook } = alert;
@@ -178,7 +178,7 @@ function timeText(milliseconds: number): string {
   return time.toLocaleString(undefined, { hour: "2-digit", minute: "2-digit", ...(!isToday && { weekday: "short" }) });
 }
 
-function Served({ namespace, name, workloads: own, release, requests }: Service) {
+function Served({ namespace, name, workloads: own, release, requests, checks }: Service) {
   const { errors = 0, perSecond, seconds } = requests ?? {};
   const [ready, wanted] = (["ready", "wanted"] as const).map((field) => own.reduce((sum, one) => sum + one[field], 0));
   const traffic = perSecond !== undefined && [
@@ -194,6 +194,11 @@ function Served({ namespace, name, workloads: own, release, requests }: Service)
         <>
           {release !== undefined && <div>{release}</div>}
           {traffic && <Box sx={{ color: colorOfErrors(errors) }}>{traffic.join(" · ")}</Box>}
+          {checks.length > 0 && (
+            <Box sx={{ color: checks.every(({ isUp }) => isUp) ? "inherit" : "error.main" }}>
+              {[...checks.map(checkText), ...(traffic ? [] : ["requests are not counted"])].join(" · ")}
+            </Box>
+          )}
         </>
       }
     >
@@ -210,8 +215,12 @@ function Served({ namespace, name, workloads: own, release, requests }: Service)
   );
 }
 
+function checkText({ isPublic, status }: Check): string {
+  return `${isPublic ? "the public URL" : "the Service"} ${status === 0 ? "does not respond" : `answers ${status}`}`;
+}
+
 function colorOfErrors(ratio: number): string {
-  if (ratio >= 0.05) return "error.main";
+  if (ratio >= highErrorRatio) return "error.main";
   return ratio >= 0.01 ? "warning.main" : "inherit";
 }
 

@@ -10,15 +10,50 @@ export interface Service {
   /** The latest release that `up` has recorded in its namespace. */
   readonly release: string | undefined;
   readonly requests: Requests | undefined;
+  /** Of its Service and its public URL, without those that have never succeeded. */
+  readonly checks: readonly Check[];
 }
 
-/** Those without enough pods first, then by errors and requests. */
+export interface Check {
+  readonly isPublic: boolean;
+  readonly isUp: boolean;
+  /** 0 without a response. */
+  readonly status: number;
+}
+
+async function siteChecks(): Promise<Map<string, Check[]>> {
+  const [statuses, passed] = await Promise.all([
+    ask("site:status:max and site:proven:bool == 1"),
+    ask("site:up:bool == 1"),
+  ]);
+  const upUrls = new Set(passed.map(({ labels }) => labels["url"]));
+  const checks = new Map<string, Check[]>();
+  for (const { labels, value } of statuses) {
+    const key = `${labels["namespace"]}/${labels["service"]}`;
+    const check = { isPublic: labels["check"] === "public", isUp: upUrls.has(labels["url"]), status: value };
+    checks.set(key, [...(checks.get(key) ?? []), check]);
+  }
+  return checks;
+}
+
+/** Measurements for which Prometheus has no data. */
+export async function missingMeasurements(): Promise<string[]> {
+  const absences = {
+    "CPU and memory": "absent(container:memory_working_set:bytes)",
+    volumes: "count(kube_persistentvolumeclaim_info) and absent(kubelet_volume_stats_used_bytes)",
+  };
+  const found = await Promise.all(Object.values(absences).map(ask));
+  return Object.keys(absences).filter((_, index) => found[index]?.length !== 0);
+}
+
+/** Those without enough pods or with a failed check first, then by errors and requests. */
 export async function services(): Promise<Service[]> {
-  const [declared, running, asked, annotated] = await Promise.all([
+  const [declared, running, asked, annotated, checks] = await Promise.all([
     ask("quorum:workload_info"),
     workloads(),
     requests(),
     ask("namespace:release:info"),
+    siteChecks(),
   ]);
   const byKey = new Map(running.map((workload) => [keyOf(workload), workload]));
   const releases = new Map(annotated.map(({ labels }) => [labels["namespace"], labels["release"]]));
@@ -31,6 +66,7 @@ export async function services(): Promise<Service[]> {
       workloads: [],
       release: releases.get(namespace),
       requests: itsRequests,
+      checks: checks.get(key) ?? [],
     };
     found.set(key, service);
     return service;
@@ -41,6 +77,7 @@ export async function services(): Promise<Service[]> {
     const workload = byKey.get(keyOf({ kind, namespace, name }));
     if (workload !== undefined && service !== "") serviceOf(namespace, service).workloads.push(workload);
   }
-  const rank = (service: Service) => (service.workloads.every(isWell) ? 1 : 0);
+  const rank = (service: Service) =>
+    service.workloads.every(isWell) && service.checks.every(({ isUp }) => isUp) ? 1 : 0;
   return [...found.values()].sort((a, b) => rank(a) - rank(b));
 }
