@@ -58,6 +58,9 @@ harbor-exporter: { image: docker.io/goharbor/harbor-exporter, tag: v2.14.4 }
 # package registry.
 alertmanager: { image: docker.io/prom/alertmanager, tag: v0.31.1, recipe: alertmanager }
 node-exporter: { image: docker.io/prom/node-exporter, tag: v1.13.1, recipe: node-exporter }
+blackbox-exporter: { image: quay.io/prometheus/blackbox-exporter, tag: v0.29.1, recipe: blackbox-exporter }
+postgres-exporter: { image: quay.io/prometheuscommunity/postgres-exporter, tag: v0.19.0, recipe: postgres-exporter }
+redis-exporter: { image: docker.io/oliver006/redis_exporter, tag: v1.99.0, recipe: redis-exporter }
 kube-state-metrics:
   { image: registry.k8s.io/kube-state-metrics/kube-state-metrics, tag: v2.20.0, recipe: kube-state-metrics }
 victoria-logs: { image: docker.io/victoriametrics/victoria-logs, tag: v1.52.2, recipe: victoria-logs }

@@ -193,6 +193,23 @@ export const recipes: Readonly<Record<string, Recipe>> = {
     programs: ["/bin/node_exporter"],
     settings: { User: unprivilegedUser, ExposedPorts: ports(9100), Entrypoint: ["/bin/node_exporter"] },
   },
+  "blackbox-exporter": {
+    part: "blackbox-exporter",
+    programs: ["/bin/blackbox_exporter"],
+    depends: () => hashOf(readFileSync(machineAuthorities)),
+    prepare: (image) => putFile(image, machineAuthorities, machineAuthorities),
+    settings: { ExposedPorts: ports(9115), Entrypoint: ["/bin/blackbox_exporter"] },
+  },
+  "postgres-exporter": {
+    part: "postgres-exporter",
+    programs: ["/bin/postgres_exporter"],
+    settings: { User: unprivilegedUser, ExposedPorts: ports(9187), Entrypoint: ["/bin/postgres_exporter"] },
+  },
+  "redis-exporter": {
+    part: "redis-exporter",
+    programs: ["/redis_exporter"],
+    settings: { User: "59000:59000", ExposedPorts: ports(9121), Entrypoint: ["/redis_exporter"] },
+  },
   "local-path-provisioner": {
     part: "local-path-provisioner",
     programs: ["/usr/bin/local-path-provisioner"],

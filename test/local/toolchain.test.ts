@@ -69,7 +69,8 @@ describe("the toolchain's components", () => {
     // Prometheus versions its Go module as 0.316.0 for release 3.16.0.
     expect(partVersion("prometheus")).toBe("v0.316.0");
     expect(catalog["prometheus"]?.tag).toBe("v3.16.0");
-    expect(catalog["node-exporter"]?.tag).toBe(partVersion("node-exporter"));
+    for (const name of ["node-exporter", "blackbox-exporter", "postgres-exporter", "redis-exporter"] as const)
+      expect(catalog[name]?.tag).toBe(partVersion(name));
     expect(`v${catalog["registry"]?.tag}`).toBe(partVersion("registry"));
     expect(catalog["node"]?.tag).toBe(`${process.version.slice(1)}-bookworm-slim`);
   });

@@ -231,6 +231,21 @@ export const parts = {
     binaries: { node_exporter: "github.com/prometheus/node_exporter" },
     versionFlags: (version) => `-X github.com/prometheus/common/version.Version=${version.slice(1)}`,
   },
+  "blackbox-exporter": {
+    module: "github.com/prometheus/blackbox_exporter",
+    binaries: { blackbox_exporter: "github.com/prometheus/blackbox_exporter" },
+    versionFlags: (version) => `-X github.com/prometheus/common/version.Version=${version.slice(1)}`,
+  },
+  "postgres-exporter": {
+    module: "github.com/prometheus-community/postgres_exporter",
+    binaries: { postgres_exporter: "github.com/prometheus-community/postgres_exporter/cmd/postgres_exporter" },
+    versionFlags: (version) => `-X github.com/prometheus/common/version.Version=${version.slice(1)}`,
+  },
+  "redis-exporter": {
+    module: "github.com/oliver006/redis_exporter",
+    binaries: { redis_exporter: "github.com/oliver006/redis_exporter" },
+    versionFlags: (version) => `-X main.BuildVersion=${version}`,
+  },
   "local-path-provisioner": {
     module: "github.com/rancher/local-path-provisioner",
     binaries: { "local-path-provisioner": "github.com/rancher/local-path-provisioner" },

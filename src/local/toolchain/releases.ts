@@ -87,6 +87,7 @@ const releases: Readonly<Record<string, Release>> = {
   prometheus: numbered(prometheusProject("prometheus"), prometheusRelease),
   alertmanager: prometheusProject("alertmanager"),
   "node-exporter": prometheusProject("node_exporter"),
+  "blackbox-exporter": prometheusProject("blackbox_exporter"),
   "opentelemetry-collector": onGitHub(
     "open-telemetry/opentelemetry-collector-releases",
     ({ version, os, arch }) => `otelcol-contrib_${version.slice(1)}_${os}_${arch}.tar.gz`,
