@@ -16,6 +16,8 @@ const ending = /\.ya?ml$/i;
 const key = "quorum:monitoring.prometheus.rules";
 /** Prefix of the rule files that are generated from the configuration. */
 const rulePrefix = "configured-";
+/** Stacks without exporters lack these, and can have own files and alerts with their names. */
+const exporterFiles = ["database-exporters", "site-checks"];
 const unchanged: RuleChanges = { disabledRules: [], customRules: {} };
 let shipped: CheckedRules | undefined;
 
@@ -23,10 +25,15 @@ let shipped: CheckedRules | undefined;
  * The stack's rule files from data/rules, and the user's own, by name without an extension.
  *
  * @param own the user's files: paths relative to the project's directory, with `*` as a wildcard within a name
+ * @param hasExporters whether its edition has the exporters of sites and databases
  * @throws InputError with every problem in any of them
  */
-export function alertRules(own: readonly string[] = [], changes = unchanged): Record<string, string> {
-  const { files, problems } = checkedRules(own);
+export function alertRules(
+  own: readonly string[] = [],
+  changes = unchanged,
+  hasExporters = true,
+): Record<string, string> {
+  const { files, problems } = checkedRules(own, hasExporters);
   refuse("the rules of this stack", problems);
   const ours = changedRules(
     files.filter((file) => file.shipped),
@@ -39,7 +46,7 @@ export function alertRules(own: readonly string[] = [], changes = unchanged): Re
 
 /** Severities of the user's own rules, and of those that the stack overrides: receivers can refer to them. */
 export function ownSeverities(own: readonly string[], { customRules }: RuleChanges): string[] {
-  const rules = readOwn(own)
+  const rules = readOwn(own, [])
     .files.flatMap(ruleGroups)
     .flatMap((group) => group.rules);
   const named = rules.flatMap((rule) => ("alert" in rule ? (rule.labels["severity"] ?? []) : []));
@@ -51,6 +58,7 @@ export function ruleProblems(
   own: readonly string[] = [],
   hasPrometheus = true,
   changes = unchanged,
+  hasExporters = true,
 ): readonly Problem[] {
   if (own.length > 0 && !hasPrometheus) {
     return [
@@ -61,7 +69,7 @@ export function ruleProblems(
       }),
     ];
   }
-  return [...checkedRules(own).problems, ...ruleChangeProblems(shippedRules().files, changes)];
+  return [...checkedRules(own, hasExporters).problems, ...ruleChangeProblems(shippedRules().files, changes)];
 }
 
 interface CheckedRules {
@@ -69,10 +77,11 @@ interface CheckedRules {
   readonly problems: readonly Problem[];
 }
 
-function checkedRules(own: readonly string[]): CheckedRules {
-  if (own.length === 0) return shippedRules();
-  const read = readOwn(own);
-  const files = [...shippedRules().files, ...read.files];
+function checkedRules(own: readonly string[], hasExporters: boolean): CheckedRules {
+  const ours = shippedRules().files.filter(({ file }) => hasExporters || !exporterFiles.includes(nameOf(file)));
+  if (own.length === 0) return { files: ours, problems: [] };
+  const read = readOwn(own, ours);
+  const files = [...ours, ...read.files];
   return { files, problems: [...read.problems, ...ruleFileProblems(files)] };
 }
 
@@ -86,9 +95,12 @@ export function shippedRules(): CheckedRules {
   return shipped;
 }
 
-function readOwn(patterns: readonly string[]): { readonly files: RuleText[]; readonly problems: Problem[] } {
+function readOwn(
+  patterns: readonly string[],
+  ours: readonly RuleText[],
+): { readonly files: RuleText[]; readonly problems: Problem[] } {
   const problems: Problem[] = [];
-  const names = new Map(shippedRules().files.map(({ file }) => [nameOf(file), file]));
+  const names = new Map(ours.map(({ file }) => [nameOf(file), file]));
   const found = new Set<string>();
   patterns.forEach((pattern, index) => {
     const at = `${key}[${index}]`;

@@ -151,7 +151,7 @@ function clientOf(
 const mainOf = ({ service }: ClaimBackup, { containers }: ServerPod): Container =>
   containers.find(({ name }) => name === service) ?? (containers[0] as Container);
 
-const isSettings = (volume: Volume): boolean => settingsSources.some((source) => source in volume);
+export const isSettings = (volume: Volume): boolean => settingsSources.some((source) => source in volume);
 
 /** The volumes of the service's pods, by their names there; renamed, so that none has the name of a backup's. */
 function volumesOf({ service, volume, ordinal }: ClaimBackup, server: ServerPod): ReadonlyMap<string, Volume> {

@@ -38,6 +38,8 @@ export class Workload extends pulumi.ComponentResource {
   readonly pods: ConnectablePods;
   /** Spec of its pods, for `VolumeBackup`; with versions, of the first. */
   readonly podSpec: k8s.types.input.core.v1.PodSpec;
+  /** Annotations of its pods that change with its files and secrets. */
+  readonly fileHashes: Readonly<Record<string, pulumi.Input<string>>>;
   readonly #service: k8s.core.v1.Service | undefined;
   readonly #versions = new Map<string, readonly pulumi.Resource[]>();
 
@@ -103,6 +105,7 @@ export class Workload extends pulumi.ComponentResource {
     );
     this.#service = services[0];
     this.podSpec = workloads[0]?.template.spec as k8s.types.input.core.v1.PodSpec;
+    this.fileHashes = files.annotations;
     this.controllers = workloads.map(({ controller }) => controller);
     for (const { version, controller } of workloads) {
       if (version === undefined) continue;

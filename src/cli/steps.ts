@@ -24,6 +24,7 @@ import { outputLines } from "./output.ts";
 import { recordRelease } from "./releases/record-release.ts";
 import type { Run } from "./run.ts";
 import { savingSecrets } from "./secrets/save-secrets.ts";
+import { exporterImages } from "../plan/catalog/index.ts";
 import { withoutKeys } from "../plan/util/index.ts";
 import { isConcise, isTerminal } from "../system/progress.ts";
 
@@ -41,15 +42,24 @@ export async function fillLocalRegistry({ options, stack, log }: Run): Promise<v
   const config = stack.config();
   if (!usesLocalRegistry(config) || !registryRuns()) return;
   const { ensureImages } = await import("../local/local-images.ts");
-  const unavailable = await ensureImages([...new Set(requiredImages(config))], log).catch((error: unknown) => {
-    if (!(error instanceof NotCompiledError)) throw error;
-    const flags = Object.entries({ stack: stack.name, "config-file": options.configFile, context: options.context });
-    const start = flags.flatMap(([name, value]) => (value === undefined ? [] : [`--${name} ${value}`])).join(" ");
-    throw new Error(
-      `the stack needs an image that is not built yet, and ${error.message}; to compile it and deploy the stack: npx quorum start ${start}`,
-      { cause: error },
-    );
-  });
+  const flags = Object.entries({ stack: stack.name, "config-file": options.configFile, context: options.context });
+  const start = flags.flatMap(([name, value]) => (value === undefined ? [] : [`--${name} ${value}`])).join(" ");
+  const unavailable = await ensureImages(requiredImages({ ...config, exporters: undefined }), log).catch(
+    (error: unknown) => {
+      if (!(error instanceof NotCompiledError)) throw error;
+      throw new Error(
+        `the stack needs an image that is not built yet, and ${error.message}; to compile it and deploy the stack: npx quorum start ${start}`,
+        { cause: error },
+      );
+    },
+  );
+  // The stack file does not ask for exporters, and the app runs without them.
+  for (const image of exporterImages(config.exporters))
+    await ensureImages([image], log).catch((error: unknown) => {
+      if (!(error instanceof NotCompiledError)) throw error;
+      log(`${image} is skipped, as its image is not built yet; to compile it: npx quorum start ${start}`);
+      unavailable.push(image);
+    });
   writeUnavailable(workspace, stack.name, unavailable);
 }
 

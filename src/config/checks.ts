@@ -1,3 +1,4 @@
+import { defaultsOf, editionSchema } from "./schema/editions.ts";
 import { allDashboardProblems } from "../../components/monitoring/dashboards.ts";
 import { ownSeverities, ruleProblems } from "../../components/monitoring/alert-rules.ts";
 import { clusterProblems, sharesAddresses } from "../plan/cluster/index.ts";
@@ -104,7 +105,13 @@ const checks: readonly Check[] = [
       grafana.enabled || dashboards.enabled,
       grafana.datasources.map(datasourceUid),
     ),
-  ({ monitoring: { prometheus } }) => ruleProblems(prometheus.rules, prometheus.enabled, prometheus),
+  ({ monitoring: { prometheus } }, { raw }) =>
+    ruleProblems(
+      prometheus.rules,
+      prometheus.enabled,
+      prometheus,
+      defaultsOf(editionSchema.safeParse(raw["edition"]).data).hasExporters,
+    ),
   (all) => prometheusProblems(all),
   (all) => logSizingProblems(all),
   (all, { raw }) =>

@@ -3,7 +3,8 @@ import { type Skipped, trustedRepositories, withoutRefused, withoutUnavailable }
 import { type ImageCatalog, imageName } from "../plan/images/index.ts";
 import { kialiSecret, plainClientWarnings } from "../plan/mesh/index.ts";
 import { withKnownPorts, withVersionServices } from "../plan/mesh/routes/index.ts";
-import { isMeshed, presentParts, receivesOtlp } from "../plan/catalog/index.ts";
+import { planExporters } from "../plan/exporters/index.ts";
+import { allExporterImages, type Exporters, isMeshed, presentParts, receivesOtlp } from "../plan/catalog/index.ts";
 import { type DetectedCluster, scrapeJobs, withDetected } from "../plan/monitoring/scrape/index.ts";
 import { monitoringSecrets, withPageImage } from "../plan/monitoring/index.ts";
 import { withSizes } from "../plan/monitoring/sizing/index.ts";
@@ -17,6 +18,7 @@ import {
   parseJson,
   type Problem,
   refuse,
+  withoutKeys,
 } from "../plan/util/index.ts";
 import { databaseWarnings } from "../plan/workloads/index.ts";
 import { anyAddressAt } from "../plan/calls/index.ts";
@@ -74,6 +76,8 @@ export interface Config extends Omit<Sections, "requestedParts" | "scrapeJobs"> 
   };
   readonly charts: Readonly<Record<string, ChartEntry>>;
   readonly policy: PolicyConfig;
+  /** The sites and databases that exporters watch; undefined before edition 4. */
+  readonly exporters?: Exporters | undefined;
   /** Components that the stack skips because their images are not available. */
   readonly skipped: readonly Skipped[];
   /** Settings that are valid, but probably unintended. */
@@ -117,10 +121,13 @@ export function parseValue(value: string): unknown {
 export function parseConfig(given: Raw, options: ParseOptions = {}): Config {
   const own = withEditionDefaults(withOwnKeys(given, sectionsSchema));
   const { raw } = own;
-  const { secretSections = [], complete = false, catalog = imageCatalog(), cluster, found = cluster } = options;
+  const { secretSections = [], complete = false, cluster, found = cluster } = options;
   const stored = { raw: given, secretSections, encrypted: options.encrypted };
   const { written: respelled, ...read } = readSections(own, stored, cluster);
   const { all, edition, owner, policy, wrong, problems, warnings } = read;
+  // Admission policies list the images of the catalogue.
+  const lacking = defaultsOf(edition).hasExporters ? [] : allExporterImages;
+  const catalog = withoutKeys(options.catalog ?? imageCatalog(), ...lacking);
   const written = givenKeys(raw["monitoring"]);
   const sized = (stack: Omit<Sections, "scrapeJobs">) => withSizes(stack.monitoring, written, stack);
   const withParts = wrong.has("monitoring") ? undefined : { ...all, monitoring: presentParts(all.requestedParts, all) };
@@ -306,15 +313,18 @@ function withDefaults(
     images.unavailable,
   );
   const { monitoring, registry } = config;
+  const watched = defaultsOf(edition).hasExporters ? planExporters(config, images.unavailable) : undefined;
+  const exporters = watched && { exporters: watched.exporters };
   return {
     ...config,
+    ...exporters,
     images: {
       ...config.images,
       builds: completeBuilds(
         monitoring.dashboards.enabled ? withPageImage(config.images) : config.images.builds,
         defaultPlatforms(controlPlane, defaultsOf(edition), all.cluster),
       ),
-      trusted: trustedRepositories(config, catalog),
+      trusted: trustedRepositories({ ...config, ...exporters }, catalog),
       trustsNamed: images.trusted === undefined,
     },
     // Only now is it known which components are enabled and need them.
@@ -322,7 +332,7 @@ function withDefaults(
       registry: registry?.kind === "harbor" ? [harborAdminSecret] : [],
       monitoring: [...monitoringSecrets(monitoring), ...(config.mesh.kiali.enabled ? [kialiSecret] : [])],
     }),
-    skipped: [...admitted.skipped, ...skipped],
+    skipped: [...admitted.skipped, ...skipped, ...(watched?.skipped ?? [])],
   };
 }
 

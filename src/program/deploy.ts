@@ -14,6 +14,7 @@ import { untrackedSecrets } from "./load-config.ts";
 import { createManifestObjects, withManifestSources } from "./manifests.ts";
 import { markSecrets } from "./mark-secrets.ts";
 import { createMesh } from "./mesh.ts";
+import { createServiceExporters } from "./monitoring/exporters.ts";
 import { createMonitoring } from "./monitoring/monitoring.ts";
 import { CreatedServices, stackOutputs } from "./outputs.ts";
 import { ObjectPatches } from "./patches.ts";
@@ -97,6 +98,7 @@ async function createObjects(context: StackContext): Promise<Platform> {
   const workloads = createApplications(context, platform, controller);
   await createRegistry(context, platform);
   createMonitoring(context, platform, controller);
+  createServiceExporters(context, platform, workloads);
   createUi(context, platform);
   createEtcdJobs(context, platform);
   traffic.createRoutes(workloads);

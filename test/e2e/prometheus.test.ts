@@ -23,6 +23,7 @@ const ofCluster = [
   "kube-scheduler",
   "kubelet",
   "prometheus",
+  "quorum-sites",
 ];
 /** Components whose image might not be available; their objects are named after their jobs. */
 const parts = [

@@ -13,13 +13,15 @@ export interface StatusReport {
   readonly workloads: readonly WorkloadStatus[];
   /** Of the stack file: they need not be a problem. */
   readonly warnings: readonly string[];
+  /** Only for one service: the checks of a site, or the connections and statements of a database. */
+  readonly watched?: readonly string[];
   /** Only for one service, if the stack has Prometheus. */
   readonly metrics?: ServiceMetrics | { readonly unavailable: string };
 }
 
 /** @param columns lines are wrapped to this width. @default that of the terminal; none in a pipe */
 export function statusLines(
-  { stack, release, workloads, warnings, metrics }: StatusReport,
+  { stack, release, workloads, warnings, watched = [], metrics }: StatusReport,
   columns: number = process.stdout.isTTY ? process.stdout.columns : Infinity,
 ): string[] {
   if (workloads.length === 0) return [`stack ${stack} has no services or jobs`];
@@ -38,6 +40,7 @@ export function statusLines(
       ...workloads.flatMap((workload) => workload.warnings ?? []),
       ...warnings.filter((warning) => !isNamed(warning)),
     ].map((warning) => `warning: ${warning}`),
+    watched,
     metrics === undefined ? [] : metricLines(metrics),
   ];
   return [

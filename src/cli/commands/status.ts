@@ -26,12 +26,15 @@ export async function status(argv: string[]): Promise<number> {
   const checksConnections = (member: Member) => checksAll || hasUnknownAddress(member, config);
   const [only] = words.length === 1 && members[0]?.kind === "service" ? members : [];
   const read = async (): Promise<StatusReport> => {
-    const [release, workloads, metrics] = await Promise.all([
+    const [release, workloads, metrics, watched] = await Promise.all([
       readLatestRelease(kubectl, { stack: options.stack, owner: config.owner }),
       readStatus(members, { kubectl, config, checksConnections }),
       only && config.monitoring.prometheus.enabled ? metricsOf(kubectl, config, only) : undefined,
+      only &&
+        config.exporters &&
+        import("../app/watched-status.ts").then(({ readWatched }) => readWatched(kubectl, config, only)),
     ]);
-    return { stack: options.stack, release, workloads, warnings, ...metrics };
+    return { stack: options.stack, release, workloads, warnings, ...metrics, ...(watched?.length && { watched }) };
   };
   if (options.watch === true) return watch(read, options);
   const report = await read();

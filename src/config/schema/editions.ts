@@ -52,6 +52,8 @@ export interface EditionDefaults {
   readonly keepsServing: boolean;
   /** Whether a job with `before` also holds back what is `like` its services, has their memory and no deadline, and runs alone. */
   readonly protectsMigrations: boolean;
+  /** Whether exporters request the services that have visitors, and log in to known databases. */
+  readonly hasExporters: boolean;
   /** CPU request of kube-proxy on own hosts. kubeadm gives it none. */
   readonly kubeProxyCpuMillis: number | undefined;
 }
@@ -82,6 +84,7 @@ const first: EditionDefaults = {
   sharesClaims: false,
   keepsServing: false,
   protectsMigrations: false,
+  hasExporters: false,
   kubeProxyCpuMillis: undefined,
 };
 const second: EditionDefaults = {
@@ -117,6 +120,7 @@ const fourth: EditionDefaults = {
   sharesClaims: true,
   keepsServing: true,
   protectsMigrations: true,
+  hasExporters: true,
   kubeProxyCpuMillis: 50,
 };
 

@@ -163,6 +163,6 @@ export const listeningKeys = {
   scrape: scrape
     .optional()
     .describe(
-      "Whether Prometheus scrapes it; also a path, or a mapping with path and port. Default: false; true with role, except for protocol tcp, udp and grpc.",
+      "Whether Prometheus scrapes it; also a path, or a mapping with path and port. Default: false; true with role, except for protocol tcp, udp and grpc. An explicit false also turns off [the exporters of sites and databases](docs/monitoring/sites-and-databases.md).",
     ),
 };

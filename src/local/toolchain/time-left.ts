@@ -19,6 +19,7 @@ const defaultSeconds: Partial<Record<ToolchainPartName, number>> = {
   "opentelemetry-collector": 107,
   "kube-state-metrics": 97,
   "node-exporter": 23,
+  "blackbox-exporter": 13,
   "metrics-server": 37,
   caddy: 55,
 };

@@ -1,5 +1,6 @@
 export { insideUrl } from "./inside-url.ts";
 export { collectorConfigFile, collectorMemory, memoryLimiter, ownMetrics } from "./collector.ts";
+export * from "./exporters.ts";
 export { grpcFailures } from "./grpc-failures.ts";
 export * from "./mesh-parts.ts";
 export { type MonitoringImages, monitoringImages, signInProxyImages } from "./monitoring-images.ts";

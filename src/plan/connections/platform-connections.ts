@@ -29,11 +29,12 @@ import { type EtcdJobControlPlane, etcdJobGraph } from "../control-plane/etcd-jo
 import { ingressGateway, parts, type PlatformInputs, platformParts, type PlatformRow } from "../catalog/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { type Certified, challengeGraph } from "./challenge-connections.ts";
+import { exporterGraph, type ExporterInputs } from "./exporter-connections.ts";
 import { type MeshConnectionInputs, meshGraph } from "./mesh-connections.ts";
-import { type MonitoringInputs, monitoringGraph } from "./monitoring-connections.ts";
+import { monitoringGraph } from "./monitoring-connections.ts";
 
 /** Settings that determine the connections of platform components. */
-export interface PlatformSettings extends MonitoringInputs, Pick<MeshConnectionInputs, "mesh" | "namespaces"> {
+export interface PlatformSettings extends ExporterInputs, Pick<MeshConnectionInputs, "mesh" | "namespaces"> {
   /** Manifests and charts. @default none */
   readonly additions?: ManifestSources | undefined;
   readonly services: Readonly<Record<string, BackedUpService & Certified & { readonly mesh?: boolean | undefined }>>;
@@ -61,6 +62,7 @@ export interface PlatformSettings extends MonitoringInputs, Pick<MeshConnectionI
  */
 const graphsOf: readonly ((settings: PlatformSettings, network: ClusterNetwork) => Graph)[] = [
   (settings, network) => monitoringGraph(settings, network, controllerOf(settings)),
+  (settings) => exporterGraph(settings, controllerOf(settings)),
   catalogGraph,
   (settings) => challengeGraph(settings, controllerOf(settings)),
   meshGraph,

@@ -1,7 +1,7 @@
 import { hostStepImages } from "../control-plane/index.ts";
 import type { BalancerSettings } from "../control-plane/layout/index.ts";
 import { type EtcdJobControlPlane, etcdJobImages } from "../control-plane/etcd-jobs/index.ts";
-import { type MonitoringImages, monitoringImages } from "../catalog/index.ts";
+import { exporterImages, type Exporters, type MonitoringImages, monitoringImages } from "../catalog/index.ts";
 import type { EnforcedNetwork } from "../platform/index.ts";
 import { type Mapping, podImages } from "../objects/index.ts";
 import { controlPlaneImages, type ImageCatalog } from "../images/index.ts";
@@ -25,6 +25,7 @@ export interface ImageInputs extends Slice<
   };
   readonly jobs?: Readonly<Record<string, JobImages>> | undefined;
   readonly monitoring: MonitoringImages;
+  readonly exporters?: Exporters | undefined;
   readonly security: { readonly generatedSecrets: Readonly<Record<string, unknown>> };
   readonly backup?: object | undefined;
   readonly registry?: { readonly kind: "distribution" | "harbor" } | undefined;
@@ -37,7 +38,9 @@ export interface ImageInputs extends Slice<
 
 /** The third-party images that a configuration needs, by their names in the catalogue. */
 export function requiredImages(config: ImageInputs): string[] {
-  return [...new Set([...appImages(config), ...monitoringImages(config.monitoring)])];
+  return [
+    ...new Set([...appImages(config), ...monitoringImages(config.monitoring), ...exporterImages(config.exporters)]),
+  ];
 }
 
 /** Images that the stack's applications need to work as intended: all except for the monitoring's. */

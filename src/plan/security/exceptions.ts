@@ -1,10 +1,12 @@
 import { etcdJobNames } from "../control-plane/etcd-jobs/index.ts";
 import { appNamespaceRoles, isAppNamespaceRole, type NamespaceRole } from "../calls/index.ts";
 import {
+  blackboxExporter,
   callsByName,
   cniAgent,
   egressGateway,
   type ExceptedRule,
+  type Exporters,
   istiod,
   partsWith,
   platformParts,
@@ -41,6 +43,7 @@ export interface ExceptionInputs {
   };
   /** ServiceEntries through which dumps in a mesh reach their repository. */
   readonly backupEntries?: readonly string[];
+  readonly exporters?: Exporters | undefined;
   readonly storage: { readonly className?: string | undefined };
 }
 
@@ -129,6 +132,14 @@ const ofCertManager: readonly Placed[] = [
   },
 ];
 
+const publicChecks: Placed = {
+  rule: "closed-egress",
+  kind: "NetworkPolicy",
+  place: blackboxExporter.pods.place,
+  name: `part-${blackboxExporter.pods.app}`,
+  reason: "it requests the public URLs of services, whose addresses can change",
+};
+
 const unknownNodes: Placed = {
   rule: "closed-egress",
   kind: "NetworkPolicy",
@@ -145,6 +156,7 @@ export function ownExceptions({
   nodesKnown,
   storage,
   ingress,
+  exporters,
   backupEntries = [],
 }: ExceptionInputs): OwnException[] {
   const ofParts = partsWith("exceptions").flatMap((part): Placed[] => {
@@ -178,6 +190,7 @@ export function ownExceptions({
     })),
     ...(ingress?.acme === undefined ? [] : ofCertManager),
     ...(ingress?.expose?.hostPorts === true ? [namespace(namespaces.ingress, onHostPorts.reason), onHostPorts] : []),
+    ...(exporters?.sites.length ? [publicChecks] : []),
     ...(nodesKnown ? [] : [unknownNodes]),
     ...(local
       ? ([

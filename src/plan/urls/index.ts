@@ -7,4 +7,4 @@ export {
   forwardTargets,
   localPortOf,
 } from "./access-points.ts";
-export { pageUrls, stackUrls } from "./urls.ts";
+export { fallbackHost, ingressUrl, pageUrls, stackUrls, urlOf, type UrlSettings } from "./urls.ts";

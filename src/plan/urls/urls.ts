@@ -97,7 +97,10 @@ export function pageUrls(settings: UrlSettings, fallback?: string): Record<strin
 }
 
 /** An existing controller's ports are unknown, so the default ports are assumed. */
-function ingressUrl({ path = "/", tls, ...named }: IngressUrl, { controller, expose }: UrlSettings["ingress"]): string {
+export function ingressUrl(
+  { path = "/", tls, ...named }: IngressUrl,
+  { controller, expose }: UrlSettings["ingress"],
+): string {
   const [hostname = ""] = hostnamesOf(named);
   const { httpPort, httpsPort } = controller !== "existing" ? expose : { httpPort: 80, httpsPort: 443 };
   const plain = `http://${hostname}${httpPort === 80 ? "" : `:${httpPort}`}`;
@@ -105,7 +108,8 @@ function ingressUrl({ path = "/", tls, ...named }: IngressUrl, { controller, exp
   return `${tls === undefined ? plain : secure}${path === "/" ? "" : path}`;
 }
 
-function fallbackHost(controlPlane: UrlSettings["controlPlane"]): string {
+/** Host of what is exposed without a hostname and an address; localhost if none is known. */
+export function fallbackHost(controlPlane: UrlSettings["controlPlane"]): string {
   if (controlPlane.mode === "existing" || controlPlane.local) return "localhost";
   return Object.values(controlPlane.hosts)[0]?.address ?? "localhost";
 }
@@ -113,6 +117,10 @@ function fallbackHost(controlPlane: UrlSettings["controlPlane"]): string {
 /** Default ports, which URLs omit. */
 const defaultPorts = { http: 80, https: 443, tcp: undefined };
 
-function urlOf({ port, hostname, address }: Exposure, fallback: string, scheme: keyof typeof defaultPorts): string {
+export function urlOf(
+  { port, hostname, address }: Exposure,
+  fallback: string,
+  scheme: keyof typeof defaultPorts,
+): string {
   return `${scheme}://${hostname ?? address ?? fallback}${port === defaultPorts[scheme] ? "" : `:${port}`}`;
 }

@@ -4,6 +4,7 @@ import { grafanaDashboards } from "../../../components/monitoring/dashboards.ts"
 import { ExistingPrometheus } from "../../../components/monitoring/existing-prometheus.ts";
 import { type Labels, namespaceRoleOf } from "../../plan/calls/index.ts";
 import {
+  exporterMonitors,
   gatewayMonitorSpec,
   podMonitors,
   prometheusRuleGroups,
@@ -12,7 +13,7 @@ import {
 } from "../../plan/monitoring/existing/index.ts";
 import { planDashboards } from "../../plan/monitoring/index.ts";
 import { ingressBackends, quietRelabelling, seriesPresence } from "../../plan/monitoring/rules/index.ts";
-import { parts } from "../../plan/catalog/index.ts";
+import { databaseExporter, noExporters, parts } from "../../plan/catalog/index.ts";
 import { stackWorkloads } from "../../plan/workloads/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
@@ -46,6 +47,7 @@ function createMonitors({ config, provider }: StackContext, platform: Platform, 
       labels,
       monitors: [
         ...podMonitors(config, (service) => platform.nameOf(namespaceRoleOf(service))),
+        ...exporterMonitors(config.exporters ?? noExporters, (role) => platform.nameOf(role)),
         ...(isScraped ? [{ name: parts.gateway.pods.app, namespace, spec: gatewayMonitorSpec() }] : []),
       ],
       namespace,
@@ -61,7 +63,8 @@ function createMonitors({ config, provider }: StackContext, platform: Platform, 
 
 function createConfigMaps({ config, provider }: StackContext, platform: Platform, labels: Labels): void {
   const namespace = platform.nameOf("monitoring");
-  const canHave = seriesPresence({ jobs: defaultJobs, rules: rulesOf(config, []) });
+  const jobs = [...defaultJobs, ...(config.exporters?.databases.length ? [databaseExporter.job] : [])];
+  const canHave = seriesPresence({ jobs, rules: rulesOf(config, []) });
   const shown = grafanaDashboards([], { datasources: ["prometheus"], canHave })
     .filter(({ folder }) => folder === shownDirectory)
     .map((file) => ({ ...file, text: withKubeletJob(file.text) }));

@@ -21,6 +21,7 @@ import {
 } from "../../plan/monitoring/scrape/index.ts";
 import { prometheusProblems, sizing, sizingText, withSampleLimits } from "../../plan/monitoring/sizing/index.ts";
 import {
+  databaseRules,
   ingressBackends,
   quietRelabelling,
   serviceRules,
@@ -91,7 +92,10 @@ function createPrometheus(context: StackContext, platform: Platform): void {
 export function rulesOf(config: StackContext["config"], jobs: readonly ScrapeJob[]): Readonly<Record<string, string>> {
   const { prometheus, alertmanager } = config.monitoring;
   return {
-    ...mapValues(alertRules(prometheus.rules, prometheus), (text, name) => withRelease(name, text)),
+    ...mapValues(alertRules(prometheus.rules, prometheus, config.exporters !== undefined), (text, name) =>
+      withRelease(name, text),
+    ),
+    ...(config.exporters && { "configured-databases": databaseRules(config.exporters.databases) }),
     "configured-jobs": jobRules(stackWorkloads(config)),
     "configured-care": etcdJobRules(config.controlPlane),
     "configured-services": serviceRules(config.namespaces, config.services),

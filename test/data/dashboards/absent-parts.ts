@@ -24,6 +24,11 @@ export const writtenParts: readonly AbsentPart[] = [
     reason: ({ backup }) => (backup === undefined ? "the stack backs nothing up" : undefined),
   },
   {
+    name: "databases",
+    reason: ({ exporters }) => (exporters?.databases.length ? undefined : "the stack has no database"),
+  },
+  { name: "public-checks", reason: () => "local hosts have no public URL" },
+  {
     name: "etcd-peers",
     reason: ({ controlPlane }) =>
       controlPlane.mode === "kubeadm" && Object.keys(controlPlane.hosts).length === 1

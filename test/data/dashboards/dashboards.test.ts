@@ -52,6 +52,7 @@ describe("the dashboards", () => {
     expect(Object.fromEntries(dashboards.map(({ file, uid }) => [file.slice("data/dashboards/".length), uid]))).toEqual(
       {
         "applications/business-metrics.json": "Dm0tD0Qik",
+        "applications/databases.json": "quorum-databases",
         "applications/jobs.json": "quorum-jobs",
         "applications/logs.json": "quorum-logs",
         "applications/traces.json": "quorum-traces",

@@ -17,6 +17,7 @@ const realPrograms = "test/data/rules/real-programs.integration.test.ts";
 /** The complete list: test/e2e/queries.test.ts fails if stack dev lacks any other metric or label of a critical alert. */
 export const otherPrograms = {
   traefik: { selectors: /^traefik_|^up\{job="traefik"/, checkedBy: "test/soak/traefik-alerts.test.ts" },
+  databases: { selectors: /^(pg|redis)_/, checkedBy: "test/soak/outages.test.ts" },
   haproxy: { selectors: /^haproxy_/, checkedBy: realPrograms },
   raid: { selectors: /^node_md_/, checkedBy: realPrograms },
   gateway: {

@@ -60,6 +60,7 @@ const monitoringImages = [
   "zipkin",
   "kube-state-metrics",
   "node-exporter",
+  "blackbox-exporter",
   "metrics-server",
 ];
 

@@ -38,10 +38,15 @@ test("each dashboard links to an external log page", () => {
 });
 
 describe("a stack has no dashboards or panels for what it does not measure:", () => {
+  const everything = stackSections("everything");
   const stacks = {
     "dev's": stackSections("dev"),
     "prod's": stackSections("prod"),
-    "one with every part": stackSections("everything"),
+    "one with every part": {
+      ...everything,
+      edition: 4,
+      services: { ...everything["services"], cache: { image: `redis:8@sha256:${"a".repeat(64)}`, mesh: false } },
+    },
     "one on an existing cluster": { ...stackSections("prod"), controlPlane: { mode: "existing", context: "cloud" } },
     "one on a shared cluster": {
       ...stackSections("prod"),
@@ -58,15 +63,16 @@ describe("a stack has no dashboards or panels for what it does not measure:", ()
   };
 
   const missing: Readonly<Record<keyof typeof stacks, readonly string[]>> = {
-    "dev's": ["backups", "ingress", "mesh", "mesh-proxies"],
-    "prod's": ["backups", "ingress", "victoria-logs"],
+    "dev's": ["databases", "backups", "ingress", "mesh", "mesh-proxies"],
+    "prod's": ["databases", "backups", "ingress", "victoria-logs"],
     "one with every part": [],
     "one on an existing cluster": [
-      ...["backups", "control-plane-care", "controllers", "etcd"],
+      ...["databases", "backups", "control-plane-care", "controllers", "etcd"],
       ...["ingress", "victoria-logs"],
     ],
     "one on a shared cluster": [
       ...[
+        "databases",
         "jobs",
         "logs",
         "traces",

@@ -1,4 +1,4 @@
 export * from "./existing-monitoring.ts";
 export { dashboardLabels, existingPrometheus, type LiveGrafana, type LivePrometheus } from "./existing-prometheus.ts";
-export { gatewayMonitorSpec, podMonitors } from "./pod-monitors.ts";
+export { exporterMonitors, gatewayMonitorSpec, podMonitors } from "./pod-monitors.ts";
 export { prometheusRuleGroups, withKubeletJob } from "./rule-groups.ts";

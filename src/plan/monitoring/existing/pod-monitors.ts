@@ -1,7 +1,20 @@
-import { manifestLabel, type ManifestSources, type Labels, type SecuredPods } from "../../calls/index.ts";
-import { parts, ports } from "../../catalog/index.ts";
+import {
+  manifestLabel,
+  type ManifestSources,
+  type Labels,
+  type NamespaceRole,
+  type SecuredPods,
+} from "../../calls/index.ts";
+import {
+  blackboxExporter,
+  databaseExporter,
+  exporterIntervalSeconds,
+  type Exporters,
+  parts,
+  ports,
+} from "../../catalog/index.ts";
 import { portsOf } from "../../services/index.ts";
-import { scrapedPods, type ScrapedService } from "../scrape/index.ts";
+import { requestLabels, scrapedPods, type ScrapedService } from "../scrape/index.ts";
 
 /** The spec of a PodMonitor, with its name and namespace. */
 export interface PodMonitorPlan<Namespace> {
@@ -38,6 +51,34 @@ export function podMonitors<Namespace>(
     spec: podMonitorSpec({ [manifestLabel]: addition, ...labels }, port, { path }, { job }),
   }));
   return [...own, ...others];
+}
+
+/** A PodMonitor for each database's exporter, and for each request of the blackbox exporter. */
+export function exporterMonitors<Namespace>(
+  { sites, databases }: Exporters,
+  namespaceOf: (role: NamespaceRole) => Namespace,
+): PodMonitorPlan<Namespace>[] {
+  const interval = `${exporterIntervalSeconds}s`;
+  const {
+    pods: { app, place },
+    port,
+    job,
+  } = blackboxExporter;
+  return [
+    ...sites.flatMap((site) =>
+      site.requests.map((request) => ({
+        name: `${app}-${site.service}-${request.check}`,
+        namespace: namespaceOf(place),
+        spec: podMonitorSpec({ app }, port, { path: "/probe", interval }, { job, ...requestLabels(site, request) }),
+      })),
+    ),
+    ...databases.map(({ pods, service, metrics }) => {
+      const metricRelabelings = [{ action: "keep", sourceLabels: ["__name__"], regex: metrics }];
+      const labels = { job: databaseExporter.job, service };
+      const spec = podMonitorSpec({ app: pods.app }, databaseExporter.port, { interval, metricRelabelings }, labels);
+      return { name: pods.app, namespace: namespaceOf(pods.place), spec };
+    }),
+  ];
 }
 
 /** Scrapes the metrics that applications have sent to the gateway; their labels say whose they are. */

@@ -6,7 +6,16 @@ import { type ParsedRule, rulesIn } from "../rules/index.ts";
 /**
  * Rule files about a stack's workloads; rules for nodes and the control plane are left to the cluster's own monitoring.
  */
-const workloadRules = ["configured-services", "configured-workloads", "configured-jobs", "services", "jobs"];
+const workloadRules = [
+  "configured-services",
+  "configured-workloads",
+  "configured-jobs",
+  "services",
+  "jobs",
+  "configured-databases",
+  "database-exporters",
+  "site-checks",
+];
 /** Series of data/rules/workloads.yaml that they and the dashboards need. Alerts on pods are usually part of the cluster's Prometheus. */
 const neededSeries = /^(pod:workload:info|container:(cpu|memory)_)/;
 

@@ -34,6 +34,7 @@ interface Matcher {
 const providersByName: Readonly<Record<string, string>> = {
   application_: 'up{job="business-metrics"}',
   certmanager_: 'up{job=~".*cert-?manager.*"}',
+  "database:": 'up{job="quorum-databases"}',
   istio_: 'up{job="istio-proxy"}',
   kube_: 'up{job="kube-state-metrics"}',
   // Files on the hosts, which node-exporter reads.

@@ -2,6 +2,7 @@ import { type ManifestSources, namespaceRoleOf, type SecuredPods } from "../../c
 import type { ServiceKeys, Slice, StackKeys } from "../../../config/schema/slice.ts";
 import { manifestJobs } from "./scraping.ts";
 import {
+  type Exporters,
   isMeshed,
   isServer,
   type MeshMode,
@@ -18,6 +19,7 @@ import {
 } from "../../catalog/index.ts";
 import { type PortedService, portsOf } from "../../services/index.ts";
 import { clusterJobs, type ClusterInputs } from "./cluster-jobs.ts";
+import { exporterJobs } from "./exporter-jobs.ts";
 import { steadyInterval } from "./intervals.ts";
 import { declaredPorts, meshJobs, meshTls, securePods } from "./mesh-jobs.ts";
 import { type OwnTarget, ownTargetJobs } from "./own-targets.ts";
@@ -30,6 +32,8 @@ export interface ScrapeInputs extends Slice<StackKeys, "platform" | "namespaces.
   >;
   /** The user's own manifests, and charts. @default none */
   readonly additions?: ManifestSources | undefined;
+  /** @default none */
+  readonly exporters?: Exporters | undefined;
   readonly mesh?: MeshMode | undefined;
   /** Ports in the mesh that also accept plain text. @default none */
   readonly permissivePorts?: readonly { readonly service: string; readonly port: number }[];
@@ -70,6 +74,7 @@ export function scrapeJobs(inputs: ScrapeInputs): ScrapeJob[] {
   return [
     ...steady(partJobs(inputs)),
     ...serviceJobs(inputs),
+    ...exporterJobs(inputs.exporters, inputs.namespaces.monitoring),
     ...manifestJobs(inputs.additions),
     ...steady(meshJobs(inputs)),
     ...ownTargetJobs(scrape),

@@ -1,0 +1,52 @@
+# The blackbox exporter requests each HTTP service with visitors: `check` is service for its Service, and public for its public URL.
+groups:
+  - name: quorum-sites
+    rules:
+      # 0 without a response. last_over_time ignores staleness, so a restart of the exporter resets no alert.
+      - record: site:status:max
+        expr: max by (namespace, service, check, url) (last_over_time(probe_http_status_code{job="quorum-sites"}[2m]))
+      # At the public URL the status must be the Service's, which tells the app's 404 from the controller's; or 401, from a login in
+      # front of the app.
+      - record: site:up:bool
+        expr: |
+          (
+            site:status:max{check="service"} > 0 < 500
+              or
+            site:status:max{check="public"} == 401
+              or
+            (site:status:max{check="public"} > 0 < 500) == on (namespace, service) group_left ()
+              max by (namespace, service) (site:status:max{check="service"})
+          ) * 0 + 1
+            or
+          0 * site:status:max
+      # Checks whose failure means an outage. A port may not speak HTTP, and some networks do not let pods reach their own public address.
+      - record: site:proven:bool
+        expr: |
+          max_over_time(site:status:max{check="service"}[3d]) > bool 0
+            or
+          max_over_time(site:up:bool{check="public"}[3d])
+      # ServiceDown reports a service without pods, after the time that it gives a pod to start.
+      - alert: SiteDown
+        expr: |
+          site:status:max
+            and
+          site:up:bool == 0
+            and
+          site:proven:bool == 1
+            unless on (namespace, service, check)
+          label_replace(site:up:bool{check="service"} == 0, "check", "public", "", "")
+            unless on (namespace, service)
+          service:pods_available:sum == 0
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            Visitors of {{ $labels.service }} get {{ if eq $value 0.0 }}no response{{ else }}status {{ $value }}{{ end }}
+            {{ if eq $labels.check "public" }}at its public URL{{ else }}from the app{{ end }}
+          description: >-
+            Requests for {{ $labels.url }} have failed for three minutes.
+            {{ if eq $labels.check "public" }}The Service {{ $labels.namespace }}/{{ $labels.service }} responds, so the cause is in
+            front of it: DNS, the certificate, the load balancer or the ingress.{{ else }}They go directly to the Service
+            {{ $labels.namespace }}/{{ $labels.service }}, so the cause is in the app or in what it calls.{{ end }}
+          runbook_url: docs/runbooks/site-down.md

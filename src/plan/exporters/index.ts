@@ -1,0 +1,1 @@
+export { planExporters } from "./exporters.ts";

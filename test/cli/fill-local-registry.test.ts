@@ -1,0 +1,30 @@
+import { expect, it, vi } from "vitest";
+import type { Run } from "../../src/cli/run.ts";
+import { fillLocalRegistry } from "../../src/cli/steps.ts";
+import { parseConfig } from "../../src/config/parse.ts";
+import { writeUnavailable } from "../../src/engine/stack-file/unavailable.ts";
+import { ensureImages } from "../../src/local/local-images.ts";
+import { NotCompiledError } from "../../src/local/toolchain/index.ts";
+import { stackSections } from "../support/stack-sections.ts";
+
+vi.mock("../../src/local/local-images.ts");
+vi.mock("../../src/engine/stack-file/unavailable.ts");
+vi.mock(import("../../src/local/cluster-project.ts"), async (original) => ({
+  ...(await original()),
+  registryRuns: () => true,
+}));
+
+it("up skips an exporter that would have to be compiled, and names the command that does so", async () => {
+  vi.mocked(ensureImages).mockImplementation((names) =>
+    names.includes("blackbox-exporter")
+      ? Promise.reject(new NotCompiledError("no release"))
+      : Promise.resolve(["loki"]),
+  );
+  const log = vi.fn();
+  const stack = { name: "dev", config: () => parseConfig(stackSections("dev")) };
+  await fillLocalRegistry({ options: {}, stack, log } as unknown as Run);
+  expect(writeUnavailable).toHaveBeenCalledWith(expect.anything(), "dev", ["loki", "blackbox-exporter"]);
+  expect(log).toHaveBeenCalledWith(
+    expect.stringMatching(/^blackbox-exporter is skipped.*npx quorum start --stack dev$/),
+  );
+});
