@@ -1,6 +1,7 @@
 import { duration } from "../../engine/diagnosis/cause.ts";
 import { list, planTable } from "../../plan/util/index.ts";
 import type { WorkloadStatus } from "./app-status.ts";
+import type { CurrentUsage } from "./current-usage.ts";
 import type { ServiceMetrics } from "./service-metrics.ts";
 import { releaseLine, type ReleaseSummary } from "../releases/latest-release.ts";
 import { paint } from "../../system/terminal.ts";
@@ -17,11 +18,13 @@ export interface StatusReport {
   readonly watched?: readonly string[];
   /** Only for one service, if the stack has Prometheus. */
   readonly metrics?: ServiceMetrics | { readonly unavailable: string };
+  /** Only for one service on a shared cluster, if that has the metrics API. */
+  readonly current?: CurrentUsage;
 }
 
 /** @param columns lines are wrapped to this width. @default that of the terminal; none in a pipe */
 export function statusLines(
-  { stack, release, workloads, warnings, watched = [], metrics }: StatusReport,
+  { stack, release, workloads, warnings, watched = [], metrics, current }: StatusReport,
   columns: number = process.stdout.isTTY ? process.stdout.columns : Infinity,
 ): string[] {
   if (workloads.length === 0) return [`stack ${stack} has no services or jobs`];
@@ -41,7 +44,10 @@ export function statusLines(
       ...warnings.filter((warning) => !isNamed(warning)),
     ].map((warning) => `warning: ${warning}`),
     watched,
-    metrics === undefined ? [] : metricLines(metrics),
+    [
+      ...(metrics === undefined ? [] : metricLines(metrics, current !== undefined)),
+      ...(current === undefined ? [] : [currentLine(current)]),
+    ],
   ];
   return [
     ...(release === undefined ? [] : [releaseLine(release, Date.now())]),
@@ -55,11 +61,14 @@ function cellsOf({ name, ready, desired, restarts, ageSeconds, state }: Workload
   return [name, desired === undefined ? "-" : `${ready}/${desired}`, String(restarts), age, state];
 }
 
-function metricLines(metrics: NonNullable<StatusReport["metrics"]>): string[] {
+const currentLine = ({ cpuMillis, memoryMiB }: CurrentUsage): string =>
+  `usage of a pod now: up to ${cpuMillis}m of CPU and ${memoryMiB} MiB of memory`;
+
+function metricLines(metrics: NonNullable<StatusReport["metrics"]>, hasCurrent: boolean): string[] {
   if ("unavailable" in metrics)
     return [`alerts and usage are unknown, as Prometheus is unavailable: ${metrics.unavailable}`];
   const alerts = `alerts: ${metrics.alerts.map(({ name, severity }) => `${name} (${severity})`).join(", ") || "none"}`;
-  if (metrics.usage === undefined) return [alerts, "usage: not measured yet"];
+  if (metrics.usage === undefined) return hasCurrent ? [alerts] : [alerts, "usage: CPU and memory are not measured"];
   const { seconds, cpuP95Millis, peakMemoryMiB, resources } = metrics.usage;
   return [
     alerts,

@@ -5,6 +5,7 @@ import { uncalledServiceWarnings } from "../../plan/connections/index.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { interrupt, pause } from "../../system/process.ts";
 import { readStatus } from "../app/app-status.ts";
+import { readCurrentUsage } from "../app/current-usage.ts";
 import { type Member, selectMembers } from "../app/live-app.ts";
 import { type StatusReport, statusLines } from "../app/status-report.ts";
 import { openOwnStack } from "../open-cluster.ts";
@@ -26,15 +27,24 @@ export async function status(argv: string[]): Promise<number> {
   const checksConnections = (member: Member) => checksAll || hasUnknownAddress(member, config);
   const [only] = words.length === 1 && members[0]?.kind === "service" ? members : [];
   const read = async (): Promise<StatusReport> => {
-    const [release, workloads, metrics, watched] = await Promise.all([
+    const [release, workloads, metrics, watched, current] = await Promise.all([
       readLatestRelease(kubectl, { stack: options.stack, owner: config.owner }),
       readStatus(members, { kubectl, config, checksConnections }),
       only && config.monitoring.prometheus.enabled ? metricsOf(kubectl, config, only) : undefined,
       only &&
         config.exporters &&
         import("../app/watched-status.ts").then(({ readWatched }) => readWatched(kubectl, config, only)),
+      only && config.platform === "shared" ? readCurrentUsage(kubectl, only) : undefined,
     ]);
-    return { stack: options.stack, release, workloads, warnings, ...metrics, ...(watched?.length && { watched }) };
+    return {
+      stack: options.stack,
+      release,
+      workloads,
+      warnings,
+      ...metrics,
+      ...(current && { current }),
+      ...(watched?.length && { watched }),
+    };
   };
   if (options.watch === true) return watch(read, options);
   const report = await read();

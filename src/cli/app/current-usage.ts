@@ -1,0 +1,26 @@
+import { getPermitted, type KubectlCaller } from "../../engine/kubernetes/read-objects.ts";
+import { parseQuantity } from "../../plan/objects/index.ts";
+import type { Member } from "./live-app.ts";
+
+/** The highest current use among the pods of a service. */
+export interface CurrentUsage {
+  readonly cpuMillis: number;
+  readonly memoryMiB: number;
+}
+
+interface PodMetrics {
+  readonly containers: readonly { readonly name: string; readonly usage: Readonly<Record<"cpu" | "memory", string>> }[];
+}
+
+/** Asks the metrics API, as `kubectl top` does. Undefined if the cluster has none, denies access, or has no sample yet. */
+export async function readCurrentUsage(
+  kubectl: KubectlCaller,
+  { name, namespace }: Member,
+): Promise<CurrentUsage | undefined> {
+  const pods = await getPermitted<PodMetrics>(kubectl, ["pods.metrics.k8s.io", "-n", namespace, "-l", `app=${name}`]);
+  const own = (pods ?? []).flatMap(({ containers }) => containers.filter((container) => container.name === name));
+  if (own.length === 0) return undefined;
+  const highest = (resource: "cpu" | "memory") =>
+    Math.max(...own.map(({ usage }) => parseQuantity(usage[resource]) ?? 0));
+  return { cpuMillis: Math.ceil(highest("cpu") * 1000), memoryMiB: Math.ceil(highest("memory") / 2 ** 20) };
+}
