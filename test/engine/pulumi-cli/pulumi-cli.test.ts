@@ -440,7 +440,7 @@ case "$1 $2" in
   "config set") cat >secret;;
   "stack export") n=$(cat exported 2>/dev/null || echo 0); echo $((n + 1)) >exported; cat export-$n;;
   "stack output") echo '{"urls": {"app": "u"}}';;
-  "up --yes") ${options.liveAfterFailure === undefined ? "true" : `echo '${JSON.stringify(options.liveAfterFailure)}' >${cluster.directory}/Deployment_apps_web; exit 255`};;
+  "up --yes") ${options.liveAfterFailure === undefined ? "true" : `echo '${JSON.stringify(options.liveAfterFailure)}' >${cluster.directory}/.web; mv ${cluster.directory}/.web ${cluster.directory}/Deployment_apps_web; exit 255`};;
   "stack import") cp "$4" new-state;;
   "import --file") cp "$3" imported; ${options.importFails === true ? "echo 'error: no such provider' >&2; exit 1" : "true"};;
 esac`,
