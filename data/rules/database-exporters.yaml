@@ -38,16 +38,18 @@ groups:
               or
             redis_memory_used_bytes{job="quorum-databases"}
           )
-      # Redis' maxmemory, if that is below the limit of its container.
+      # Redis' maxmemory, if that is below the limit of its container. Like the size, it outlasts a failed scrape.
       - record: database:maxmemory:bytes
-        expr: max by (namespace, service) (redis_memory_max_bytes{job="quorum-databases"} > 0) < quorum:database_capacity_bytes
+        expr: max by (namespace, service) (last_over_time(redis_memory_max_bytes{job="quorum-databases"}[10m]) > 0) < quorum:database_capacity_bytes
       # PostgreSQL reports no sizes while it has no connection left.
       - record: database:used:ratio
         expr: last_over_time(database:used:bytes[10m]) / (database:maxmemory:bytes or quorum:database_capacity_bytes)
       # A cache that evicts keys is meant to be full.
       - record: database:evicts:info
         expr: |
-          max by (namespace, service) (redis_instance_info{job="quorum-databases", maxmemory_policy!="noeviction"})
+          max by (namespace, service) (
+            last_over_time(redis_instance_info{job="quorum-databases", maxmemory_policy!="noeviction"}[10m])
+          )
             and
           database:maxmemory:bytes
       # An exporter that has never logged in may lack the password, which says nothing about the app. ServiceDown reports a database

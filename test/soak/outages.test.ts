@@ -24,7 +24,8 @@ const Dockerfile = () =>
   `FROM ${localImageLocation("node").reference}\nUSER 1000\nEXPOSE 8080\nCMD ${JSON.stringify(appCommand)}\n`;
 const receivers = { team: { webhook: { call: "hook/alerts" } } };
 const psql = 'psql -U "$POSTGRES_USER" -d postgres';
-const inBackground = (line: string) => `setsid bash -c '${line}' >/dev/null 2>&1 &`;
+/** PostgreSQL is the first process of its container, and takes an orphan that fails for a crashed backend. */
+const inBackground = (line: string) => `setsid bash -c '${line} || true' >/dev/null 2>&1 &`;
 const rows = (count: number) =>
   `${psql} -c "INSERT INTO notes SELECT repeat('x', 8000) FROM generate_series(1, ${count})"`;
 
@@ -111,7 +112,7 @@ it.concurrent("the stack that init writes for a Compose file pages for its outag
   const source = new UserRepository("outages", {
     Dockerfile: Dockerfile(),
     ".gitignore": ".env\n",
-    ".env": "POSTGRES_USER=shop\nPOSTGRES_PASSWORD=first-password\n",
+    ".env": "POSTGRES_USER=shop\nPOSTGRES_PASSWORD=first-password\nREDIS_PASSWORD=second-password\n",
     "compose.yaml": `services:
   web: ${app(8091)}
   blog: ${app(8092)}
@@ -120,8 +121,7 @@ it.concurrent("the stack that init writes for a Compose file pages for its outag
   db: { image: "postgres:15", env_file: .env, command: [postgres, -c, max_connections=20], volumes: [data:/var/lib/postgresql/data] }
   cache:
     image: redis:7
-    environment: { REDIS_PASSWORD: second-password }
-    command: [redis-server, --requirepass, second-password, --maxmemory, 20mb]
+    command: [redis-server, --requirepass, "\${REDIS_PASSWORD}", --maxmemory, 20mb]
 volumes: { data: {} }
 `,
     "next.env": "REDIS_PASSWORD=third-$(password)\n",
@@ -154,7 +154,9 @@ volumes: { data: {} }
   await newStack([name, "--from", source.directory], undefined, (expected, sources) =>
     readImages(expected, { ...sources, open }),
   );
-  expect(readFileSync(file, "utf8")).toMatch(/platform: shared[^]*POSTGRES_USER: \{ secure[^]*--requirepass, \$\(/);
+  expect(readFileSync(file, "utf8")).toMatch(
+    /platform: shared[^]*POSTGRES_USER: \{ secure[^]*--requirepass, \$\(REDIS_PASSWORD\)/,
+  );
   stack.edit({
     "monitoring.alertmanager.receivers": receivers,
     // The host also runs stack dev.

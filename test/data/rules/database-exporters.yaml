@@ -129,6 +129,20 @@ tests:
               summary: Database db is almost full, so requests that write are about to fail
               description: The data of apps/db takes 95% of its volume or, for Redis and Valkey, of its memory.
               runbook_url: docs/runbooks/database-full.md
+  - name: a failed scrape does not make a full cache page
+    interval: 1m
+    input_series:
+      - series: redis_memory_used_bytes{job="quorum-databases", namespace="apps", service="cache"}
+        values: 950x2 stale
+      - series: redis_memory_max_bytes{job="quorum-databases", namespace="apps", service="cache"}
+        values: 950x2 stale
+      - series: redis_instance_info{job="quorum-databases", namespace="apps", service="cache", maxmemory_policy="allkeys-lru"}
+        values: 1x2 stale
+      - series: quorum:database_capacity_bytes{namespace="apps", service="cache"}
+        values: 1000x20
+    alert_rule_test:
+      - { eval_time: 8m, alertname: DatabaseAlmostFull, exp_alerts: [] }
+      - { eval_time: 14m, alertname: DatabaseAlmostFull, exp_alerts: [] }
   - name: Redis near its limit or its maxmemory, unless it evicts keys there
     interval: 1m
     input_series:
