@@ -4,7 +4,10 @@ groups:
     rules:
       # 0 without a response. last_over_time ignores staleness, so a restart of the exporter resets no alert.
       - record: site:status:max
-        expr: max by (namespace, service, check, url) (last_over_time(probe_http_status_code{job="quorum-sites"}[2m]))
+        expr: |
+          max by (namespace, service, check, url) (last_over_time(probe_http_status_code{job="quorum-sites"}[2m]))
+            unless on (namespace, service)
+          service:pods_wanted:sum == 0
       # At the public URL the status must be the Service's, which tells the app's 404 from the controller's; or 401, from a login in
       # front of the app.
       - record: site:up:bool

@@ -95,3 +95,12 @@ tests:
     alert_rule_test:
       - { eval_time: 7m, alertname: SiteDown, exp_alerts: [] }
       - { eval_time: 10m, alertname: SiteDown, exp_alerts: [] }
+  - name: a service that was just paused has no failing check
+    interval: 1m
+    input_series:
+      - series: probe_http_status_code{job="quorum-sites", namespace="apps", service="old", check="service"}
+        values: 200 0 stale
+      - series: service:pods_wanted:sum{namespace="apps", service="old"}
+        values: 1 0x5
+    promql_expr_test:
+      - { expr: "site:up:bool", eval_time: 2m, exp_samples: [] }
