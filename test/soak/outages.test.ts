@@ -124,7 +124,7 @@ it.concurrent("the stack that init writes for a Compose file pages for its outag
     command: [redis-server, --requirepass, "\${REDIS_PASSWORD}", --maxmemory, 20mb]
 volumes: { data: {} }
 `,
-    "next.env": "REDIS_PASSWORD=third-$(password)\n",
+    "next.env": "services.cache.secrets.env.REDIS_PASSWORD=third-password\n",
   });
   const [name, namespaces] = ["outages", { apps: "outages", monitoring: "outages-monitoring" }];
   const file = join(projectRoot, `Pulumi.${name}.yaml`);
@@ -234,7 +234,7 @@ it.concurrent("the tutorial's stack pages for the same, and for a deleted Ingres
       ...small,
       image: "postgres:15",
       args: ["-c", "max_connections=20"],
-      env: { POSTGRES_USER: "postgres" },
+      env: { POSTGRES_USER: "postgres", PGDATA: "/var/lib/postgresql/data/pgdata" },
       secrets: { generated: { POSTGRES_PASSWORD: "db/password" } },
       volumes: { data: { mountPath: "/var/lib/postgresql/data", storageGiB: 1 } },
     },
