@@ -11,13 +11,18 @@ export interface PolicyEnforcerArgs {
   readonly image: pulumi.Input<string>;
   /** CPU request in millicores. If it gets too little CPU on a busy node, its queue fills, and further connections are allowed. @default 50 */
   readonly cpuMillis?: number;
-  /** Memory request and limit; usage grows with the number of pods in the cluster. @default 48 */
+  /** Memory request; usage grows with the number of pods in the cluster. The limit is 256 MiB higher. @default 48 */
   readonly memoryMiB?: number;
 }
 
 const namespace = "kube-system";
 /** Only on loopback, for the kubelet's probes. */
 const metricsPort = 10_246;
+/**
+ * After each change, the enforcer reads the node's whole table of tracked connections. That takes about 0.55 KiB for
+ * each, and an enforcer that is killed for it allows every connection.
+ */
+const conntrackMiB = 256;
 
 /**
  * Enforces NetworkPolicies if the network plugin does not.
@@ -47,6 +52,7 @@ export class PolicyEnforcer extends pulumi.ComponentResource {
 
 function podOf({ image, cpuMillis = 50, memoryMiB = 48 }: PolicyEnforcerArgs): PartPod {
   const probe = { tcpSocket: { host: "127.0.0.1", port: metricsPort }, timeoutSeconds: 3 };
+  const memoryLimitMiB = memoryMiB + conntrackMiB;
   return {
     token: true,
     priorityClassName: "system-node-critical",
@@ -65,10 +71,13 @@ function podOf({ image, cpuMillis = 50, memoryMiB = 48 }: PolicyEnforcerArgs): P
         // Otherwise no client could connect to a pod with policies while the enforcer is being replaced, or after it has been removed.
         "--fail-open",
       ],
-      env: [{ name: "NODE_NAME", valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } }, goMemoryLimit(memoryMiB)],
+      env: [
+        { name: "NODE_NAME", valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } },
+        goMemoryLimit(memoryLimitMiB),
+      ],
       readinessProbe: { ...probe, periodSeconds: 5 },
       livenessProbe: { ...probe, periodSeconds: 10, failureThreshold: 6 },
-      resources: containerResources({ cpuMillis, memoryMiB, ephemeralMiB: 16 }),
+      resources: containerResources({ cpuMillis, memoryMiB, memoryLimitMiB, ephemeralMiB: 16 }),
       securityContext: { ...restrictedContainer, capabilities: { drop: ["ALL"], add: ["NET_ADMIN"] } },
     },
   };

@@ -38,6 +38,11 @@ describe("PolicyEnforcer", () => {
     ]);
   });
 
+  it("has memory for a full table of tracked connections, but does not request it", async () => {
+    const { containers } = ((await make()).get("policy-enforcer-daemonset").inputs as any).spec.template.spec;
+    expect(containers[0].resources).toMatchObject({ requests: { memory: "48Mi" }, limits: { memory: "304Mi" } });
+  });
+
   it("fails open while it is not running", async () => {
     const { containers } = ((await make()).get("policy-enforcer-daemonset").inputs as any).spec.template.spec;
     expect(containers[0].args).toContain("--fail-open");

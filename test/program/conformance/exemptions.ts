@@ -163,6 +163,8 @@ export const exemptions: readonly Exemption[] = [
   { object: "Deployment/kube-system/metrics-server", check: "pod-networkpolicy", reason: systemNamespace },
   ...Object.entries({
     "pod-networkpolicy": "it has its host's network, where no policy holds; it is what enforces them",
+    "container-memory-requests-equal-limits":
+      "it needs more only while it reads the tracked connections of a busy node",
     "pod-probes-identical": "it has one port, on loopback; one that does not answer is ended much later",
     "container-security-context-user-group-id":
       "only root may change a host's network; of root's rights it has no other than that",
