@@ -117,7 +117,8 @@ export class DatabaseExporter extends pulumi.ComponentResource {
       {
         metadata,
         podLabels: { [databaseExporter.label]: database.service },
-        annotations: args.hashes,
+        // In a mesh, its proxy is only for the login. A NetworkPolicy admits no one but Prometheus to the metrics.
+        annotations: { ...args.hashes, "traffic.sidecar.istio.io/excludeInboundPorts": String(databaseExporter.port) },
         container: {
           ...exporterContainer(args.image, databaseExporter.port, database.args, env),
           envFrom: [{ configMapRef: { name: first.metadata.name } }, ...sources],

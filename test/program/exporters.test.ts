@@ -6,6 +6,7 @@ import { templateOf } from "../../src/engine/kubernetes/live-fields.ts";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { planConnections } from "../../src/plan/connections/index.ts";
 import { requiredImages } from "../../src/plan/features/index.ts";
+import { permissivePorts } from "../../src/plan/mesh/index.ts";
 import type { ScrapeJob } from "../../src/plan/monitoring/scrape/index.ts";
 import { objectsOf, runProgram } from "../support/run-program.ts";
 
@@ -167,11 +168,23 @@ describe("a stack", () => {
     expect(config.skipped.map(({ name }) => name)).toEqual(["postgres-exporter"]);
   });
 
+  it("without a Prometheus has none", () => {
+    const monitoring = { prometheus: { enabled: false } };
+    expect(exportersOf({ web, db }, { monitoring })).toEqual({ sites: [], databases: [] });
+  });
+
   it.each([
-    ["without a Prometheus", { monitoring: { prometheus: { enabled: false } } }],
-    ["whose services are in a mesh", { mesh: { mode: "existing" } }],
-  ])("%s has none", (_, more) => {
-    expect(exportersOf({ web, db }, more)).toEqual({ sites: [], databases: [] });
+    ["traefik", ["web"]],
+    ["istio", []],
+  ])("with a mesh behind %s requests %j, and opens no further port to plain text", (controller, sites) => {
+    const monitoring = { alertmanager: { unattended: true } };
+    const more = { platform: "owned", mesh: { mode: "install" }, ingress: { controller }, monitoring };
+    const config = parseConfig(stack({ web, db }, more));
+    expect(config.exporters?.sites.map(({ service }) => service)).toEqual(sites);
+    expect(config.exporters?.databases.map(({ service }) => service)).toEqual(["db"]);
+    expect(permissivePorts(planConnections(config), config)).toEqual(
+      permissivePorts(planConnections({ ...config, exporters: undefined }), config),
+    );
   });
 
   it("with the cluster's Prometheus has their PodMonitors and alerts", async () => {

@@ -1,6 +1,6 @@
 export { challengeNamespaceRoles, solverRepository } from "./challenge-connections.ts";
 export { connectionProblems } from "./connections-checks.ts";
-export { connectionIndex, type ConnectionPlan, planConnections } from "./connections.ts";
+export { connectionIndex, type ConnectionPlan, planConnections, exposedTo } from "./connections.ts";
 export { receiverPorts } from "./monitoring-connections.ts";
 export { type PolicyPeer, type PlannedPolicy, planNetworkPolicies, type PolicySpec } from "./network-policies.ts";
 export { platformConnections } from "./platform-connections.ts";

@@ -90,7 +90,7 @@ export function exporterOf(
   return rows.flatMap(({ server, args, ...row }) => {
     const found = server(service, address);
     // Apps have services called db-exporter. It runs beside the database, whose Secrets are in that namespace.
-    const pods = part(place, boundedName(`quorum-exporter-${app}`, 63));
+    const pods = { ...part(place, boundedName(`quorum-exporter-${app}`, 63)), meshedWith: app };
     return found ? { ...row, ...found, pods, args: [`--web.listen-address=:${databaseExporter.port}`, ...args] } : [];
   })[0];
 }

@@ -8,6 +8,7 @@ import {
   type MeshMode,
   noExporters,
 } from "../catalog/index.ts";
+import { exposedTo } from "../connections/index.ts";
 import type { Skipped } from "../features/index.ts";
 import { portsOf, servicePortOf } from "../services/index.ts";
 import { byKey } from "../util/index.ts";
@@ -21,6 +22,7 @@ interface WatchedService extends DatabaseService, SiteService, SecuredPods {
   readonly replicas?: number | undefined;
   readonly headless?: boolean | undefined;
   readonly mesh?: boolean | undefined;
+  readonly exposedTo?: readonly string[] | undefined;
 }
 
 /** Settings of a stack that determine its exporters. */
@@ -56,21 +58,28 @@ export function planExporters(
   };
 }
 
+/** The blackbox exporter has no proxy, so in a mesh it requests only services whose visitors need no mutual TLS either. */
+function acceptsPlainText(service: WatchedService, { mesh, ingress }: ExporterSettings): boolean {
+  if (!isMeshed(mesh) || !isMember(service)) return true;
+  return exposedTo(service).some(
+    (from) => from === "outside" || (from === "ingress" && ingress.controller !== "istio"),
+  );
+}
+
 function watchedServices(settings: ExporterSettings): Exporters {
   const watched = Object.entries(settings.services)
     .sort(byKey)
     .flatMap(([service, item]) => {
       const [main] = portsOf(item);
       const isOff = (!item.scrape && item.scrapeAt !== undefined) || item.replicas === 0;
-      // A client without a proxy would make the port accept connections without mutual TLS.
-      if (main === undefined || isOff || (isMeshed(settings.mesh) && isMember(item))) return [];
+      if (main === undefined || isOff) return [];
       const namespace = settings.namespaces[namespaceRoleOf(item)];
       const address = `${service}.${namespace}.svc:${item.headless === true ? main.port : servicePortOf(item)}`;
       return [{ item, address, service, namespace, target: { pods: servicePods(service, item), port: main.port } }];
     });
   return {
     sites: watched.flatMap(({ item, address, ...site }) => {
-      const requests = siteRequests(item, address, settings);
+      const requests = acceptsPlainText(item, settings) ? siteRequests(item, address, settings) : [];
       return requests.length === 0 ? [] : [{ ...site, requests, hasIngress: item.ingress !== undefined }];
     }),
     databases: watched.flatMap(({ item, address, ...database }) => {

@@ -7,7 +7,7 @@ export interface MembershipInputs extends Slice<StackKeys, "services.*.mesh?" | 
   readonly mesh: MeshMode;
 }
 
-/** Whether the pods of a peer have a proxy: services and jobs, unless they opt out. Of the platform, only dumps have one. */
+/** Whether the pods of a peer have a proxy: services and jobs, unless they opt out. Of the platform, only the dumps and exporters of databases have one. */
 export function hasProxy(peer: Peer, { mesh, services, jobs }: MembershipInputs): boolean {
   if (!isMeshed(mesh)) return false;
   const service = peer.kind === "service" ? peer.app : peer.meshedWith;
