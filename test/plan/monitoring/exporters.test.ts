@@ -69,6 +69,7 @@ const kinds: Readonly<Record<string, string>> = {
   pod: "pods",
   poddisruptionbudget: "poddisruptionbudgets",
   resourcequota: "resourcequotas",
+  service: "services",
   statefulset: "statefulsets",
 };
 
