@@ -22,7 +22,7 @@ interface WatchedService extends DatabaseService, SiteService, SecuredPods {
   readonly replicas?: number | undefined;
   readonly headless?: boolean | undefined;
   readonly mesh?: boolean | undefined;
-  readonly exposedTo?: readonly string[] | undefined;
+  readonly exposedTo?: readonly ("ingress" | "outside")[] | undefined;
 }
 
 /** Settings of a stack that determine its exporters. */
