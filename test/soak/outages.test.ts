@@ -248,6 +248,7 @@ it.concurrent("the tutorial's stack pages for the same, and for a deleted Ingres
   });
   await stack.quorum("up", "--timeout", "900", "--engine", "direct");
   await stack.until('site:up:bool{check="service"} == 1', 4);
+  await stack.until('site:proven:bool{check="public"} == 0', 4);
   expect(await stack.quorum("status", "hello")).toMatch(/^public URL .*so it does not page$/m);
   const status = JSON.stringify({ status: { loadBalancer: { ingress: [{ ip, ipMode: "VIP" }] } } });
   await own.kubectl([..."patch service traefik -n ingress --subresource status --type merge -p".split(" "), status]);
