@@ -56,6 +56,14 @@ export interface EditionDefaults {
   readonly hasExporters: boolean;
   /** CPU request of kube-proxy on own hosts. kubeadm gives it none. */
   readonly kubeProxyCpuMillis: number | undefined;
+  /** Whether own hosts close the cluster's ports to other machines. */
+  readonly hasFirewall: boolean;
+  /** Whether own hosts delay a shutdown until their pods have ended. */
+  readonly shutsDownGracefully: boolean;
+  /** Whether Traefik gets the hosts' ports through a Service, so that a new pod can start beside the old one. */
+  readonly surgesIngress: boolean;
+  /** Whether `up` refuses a stack that does not fit its hosts, and dashboards, logs and traces have a lower priority than the app. */
+  readonly fitsHosts: boolean;
 }
 
 const first: EditionDefaults = {
@@ -86,6 +94,10 @@ const first: EditionDefaults = {
   protectsMigrations: false,
   hasExporters: false,
   kubeProxyCpuMillis: undefined,
+  hasFirewall: false,
+  shutsDownGracefully: false,
+  surgesIngress: false,
+  fitsHosts: false,
 };
 const second: EditionDefaults = {
   ...first,
@@ -122,6 +134,10 @@ const fourth: EditionDefaults = {
   protectsMigrations: true,
   hasExporters: true,
   kubeProxyCpuMillis: 50,
+  hasFirewall: true,
+  shutsDownGracefully: true,
+  surgesIngress: true,
+  fitsHosts: true,
 };
 
 /** An edition never changes once it is released: a new default needs a new edition. docs/upgrading.md lists them. */
