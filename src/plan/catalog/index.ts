@@ -18,7 +18,13 @@ export {
   titleOf,
 } from "./monitoring-parts.ts";
 export { healthPath, pageImage, pagesPaths, pagesServerConfig } from "./pages-server.ts";
-export { type IngressPorts, type PlatformInputs, platformParts, type PlatformRow } from "./platform-parts.ts";
+export {
+  ingressHealthPort,
+  type IngressPorts,
+  type PlatformInputs,
+  platformParts,
+  type PlatformRow,
+} from "./platform-parts.ts";
 export * from "./present-parts.ts";
 export { partPriorityClass, type Priority, priorityClasses, priorityClassName, priorityClassOf } from "./priorities.ts";
 export * from "./scraped-parts.ts";

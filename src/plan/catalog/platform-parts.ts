@@ -96,3 +96,9 @@ export const platformParts = {
     exposed: () => ({ ports: [registryPort], key: "quorum:registry" }),
   },
 } as const satisfies Readonly<Record<string, PlatformRow>>;
+
+/**
+ * The `healthCheckNodePort` of Traefik's Service on own hosts, at which kube-proxy listens on every node. It is fixed, so that a firewall can
+ * close it. Kubernetes assigns the node ports below 30086 only when all others are taken.
+ */
+export const ingressHealthPort = 30_056;
