@@ -57,7 +57,7 @@ type RequiredSetting = "kubernetesVersion" | "clusterName" | "hosts";
 
 /** A cluster that kubeadm creates on the given hosts. Omitted settings have the defaults of a stack file. */
 export interface KubeadmControlPlaneArgs
-  extends Pick<KubeadmSettings, RequiredSetting>, Partial<Omit<KubeadmSettings, RequiredSetting | "etcd">> {
+  extends Pick<KubeadmSettings, RequiredSetting>, Partial<Omit<KubeadmSettings, RequiredSetting | "etcd" | "ssh">> {
   /** Selects a cluster created with kubeadm. */
   readonly mode: "kubeadm";
   /** SSH login, the same for all hosts. */

@@ -14,19 +14,26 @@ type GivenControlPlane = z.infer<typeof controlPlaneSchema>;
 /** A control plane with the defaults of the stack file's edition, and the recorded network of its cluster. */
 export function completeControlPlane(
   given: GivenControlPlane,
-  { enforcePolicies, kubeProxyCpuMillis }: EditionDefaults,
+  { enforcePolicies, kubeProxyCpuMillis, hasFirewall, shutsDownGracefully }: EditionDefaults,
   cluster: ClusterRecord | undefined,
+  hasMetallb = false,
 ) {
   const policyEnforcer = given.policyEnforcer ?? cluster?.policyEnforcer;
   if (given.mode === "kubeadm") {
     const { network } = given;
     const brings = enforcePolicies === "always" && network.plugin !== "none" ? true : undefined;
-    const complete = { ...network, enforcePolicies: network.enforcePolicies ?? brings };
+    const complete = {
+      ...network,
+      enforcePolicies: network.enforcePolicies ?? brings,
+      ...(hasFirewall && !given.local && { firewall: network.firewall ?? true }),
+    };
     return {
       ...given,
       policyEnforcer,
       network: complete,
       ...(kubeProxyCpuMillis !== undefined && { kubeProxyCpuMillis }),
+      ...(shutsDownGracefully && !given.local && { shutsDownGracefully }),
+      ...(hasMetallb && { hasMetallb }),
     };
   }
   return {

@@ -233,7 +233,9 @@ function readSections({ raw, ...own }: OwnKeys, stored: StoredConfig, cluster: C
     requestedParts: section("monitoring", {}),
     mesh: section("mesh", {}),
     ui: section("ui", {}),
-    controlPlane: controlPlane && completeControlPlane(controlPlane, defaultsOf(edition), cluster),
+    controlPlane:
+      controlPlane &&
+      completeControlPlane(controlPlane, defaultsOf(edition), cluster, raw["loadBalancer"] !== undefined),
     patches: section("patches", {}),
     delivery: section("delivery", {}),
   };

@@ -4,12 +4,34 @@ import { withLock } from "../../src/system/lock.ts";
 import { cacheDir, ensureDir } from "../../src/system/paths.ts";
 
 /** Tools that tests without a cluster and workflow scripts use. */
-const tools = ["haproxy", "keepalived", "age", "rclone", "curl", "jq", "shellcheck", "mmdebstrap", "gpg"];
+const tools = [
+  "haproxy",
+  "keepalived",
+  "age",
+  "rclone",
+  "curl",
+  "jq",
+  "shellcheck",
+  "mmdebstrap",
+  "gpg",
+  "nft",
+  "wg",
+  "wireguard-go",
+  "tcpdump",
+  "ip",
+  "iptables",
+];
+/** Packages that are not named after their program. */
+const packages: Readonly<Record<string, string>> = { nft: "nftables", wg: "wireguard-tools", ip: "iproute2" };
 
 /** Installs the test tools. @throws with the missing tools if it cannot install them */
 export async function installTestTools(log: (line: string) => void): Promise<void> {
   // Test files run in parallel, and a second apt-get would fail instead of waiting.
   await withLock(join(ensureDir(cacheDir), "test-tools.lock"), () =>
-    install(() => tools.filter((program) => findProgram(program) === undefined), log),
+    install(
+      () =>
+        tools.filter((program) => findProgram(program) === undefined).map((program) => packages[program] ?? program),
+      log,
+    ),
   );
 }

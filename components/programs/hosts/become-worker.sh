@@ -7,6 +7,6 @@ find /etc/kubernetes -maxdepth 1 -name '*.conf' ! -name kubelet.conf -exec rm -f
 find /etc/kubernetes/pki -type f ! -path /etc/kubernetes/pki/ca.crt -exec rm -f {} +
 ## kubeadm keeps copies of etcd's data from upgrades in tmp.
 rm -rf /etc/kubernetes/pki/etcd /etc/kubernetes/tmp
-find @hostFolder@ -mindepth 1 -maxdepth 1 ! -name cluster ! -name lock ! -name patches ! -name network.sh ! -name 'join.*' -exec rm -rf {} +
+find @hostFolder@ -mindepth 1 -maxdepth 1 ! -name cluster ! -name lock ! -name patches ! -name network ! -name network.sh ! -name 'join.*' -exec rm -rf {} +
 : > @hostFolder@/join.started
 : > @hostFolder@/join.done

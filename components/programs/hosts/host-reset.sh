@@ -6,8 +6,15 @@ systemctl disable --now quorum-network >/dev/null 2>&1 || true
 kubeadm reset --force --skip-phases remove-etcd-member >&2 || fail "kubeadm could not reset @host@; its output is above"
 if [ -e @hostFolder@/network.sh ]; then sed -n 's/^route replace \([^ ]*\) .*/route del \1/p' @hostFolder@/network.sh | ip -force -batch - >/dev/null 2>&1 || true; fi
 ip link delete flannel.1 2>/dev/null || true
+if [ -e @hostFolder@/network/wireguard.sh ]; then
+  systemctl disable --now quorum-wireguard >/dev/null 2>&1 || true
+  ip link delete quorum-wg 2>/dev/null || true
+  sed -n 's/^ip route replace blackhole/route del blackhole/p' @hostFolder@/network/wireguard.sh | ip -batch - 2>/dev/null || true
+fi
+@removeFirewall@
 rm -rf /etc/kubernetes/tmp /etc/kubernetes/*.conf /etc/cni/net.d/10-quorum.conflist /etc/systemd/system/quorum-network.service \
   /etc/systemd/system/kubelet.service.d/20-quorum-etcd.conf /etc/modules-load.d/quorum.conf /etc/sysctl.d/90-quorum*.conf \
+  /etc/systemd/system/quorum-wireguard.service /etc/wireguard/quorum-wg.* /etc/systemd/logind.conf.d/90-quorum.conf \
   /etc/needrestart/conf.d/50-quorum.conf /var/lib/quorum/steps
 for data in /var/lib/etcd /var/lib/etcd[0-9]* /var/lib/events-etcd*; do rm -rf "$data/member"; done
 systemctl daemon-reload >/dev/null 2>&1 || true

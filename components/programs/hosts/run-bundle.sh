@@ -27,6 +27,8 @@ own=$(ip -o -4 addr show | awk '{sub(/\/.*/, "", $4); print $4}')
 me=
 while read -r address host; do ! grep -qxF "$address" <<< "$own" || me=$host; done <<< "$hosts"
 [ -n "$me" ] || fail "this machine has none of the bundle's addresses: $(tr '\n' ';' <<< "$hosts")"
+## A step that the plan has lost, such as that of a firewall that was turned off, must run again if it returns.
+for file in "$here"/progress/*; do grep -qF " ${file##*/} " <<< "$steps" || rm -f "$file"; done
 while read -r id name host address input output <&3; do
   ! is_done "$id" "$name" "$input" "$output" || continue
   [ "$host" = "$me" ] || { sync; echo "$me is done for now; continue on $host ($address)"; exit 0; }

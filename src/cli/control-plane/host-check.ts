@@ -6,6 +6,7 @@ import { copyBinaries, refuseUnfitHosts } from "./prepare-hosts.ts";
 import { queryCluster } from "./query-cluster.ts";
 import { HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
 import { refuseUnreachableHosts } from "./reach-hosts.ts";
+import { syncPeers } from "./sync-peers.ts";
 import { addressAt, addressOf, type OperationSettings, runOn } from "./run-operation.ts";
 
 /** Longer than the timeout of `plan`: without a response, `up` would not stop keepalived on a removed host, nor detect what blocks it. */
@@ -42,6 +43,7 @@ export async function compareHosts(settings: OperationSettings, requiresLogin: b
     beforeSteps: async () => {
       await copyBinaries(settings, plan);
       if (report !== undefined) await releaseAddress(settings, plan, report);
+      if (report !== undefined) await syncPeers(settings, plan, report);
     },
     remainingDifferences: async () => {
       if (report === undefined || differences.length === 0) return [];

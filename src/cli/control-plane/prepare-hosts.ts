@@ -21,7 +21,7 @@ async function onAllHosts(
   { workspace, controlPlane }: OperationSettings,
   plan: Hosts,
   scriptOf: (host: PlannedHost) => string,
-): Promise<{ readonly host: string; readonly stdout: string }[]> {
+): Promise<{ readonly host: string; readonly stdout: string; readonly stderr: string }[]> {
   using ssh = new Ssh(workspace);
   const results = await Promise.all(
     [...plan.hosts, ...plan.etcdHosts].map(async (host) => ({
@@ -38,7 +38,9 @@ async function onAllHosts(
 export async function refuseUnfitHosts(settings: OperationSettings, plan: ControlPlanePlan): Promise<void> {
   if (settings.controlPlane.local) return;
   try {
-    await onAllHosts(settings, plan, (host) => preflightScript({ settings: settings.controlPlane, plan }, host));
+    const context = { settings: settings.controlPlane, plan };
+    const results = await onAllHosts(settings, plan, (host) => preflightScript(context, host));
+    for (const warning of results.flatMap(({ stderr }) => stderr.match(/^warning: .*/gm) ?? [])) settings.log(warning);
   } catch (error) {
     if (!(error instanceof SshLoginError)) throw error;
   }

@@ -18,6 +18,7 @@ import {
   drainBlockersScript,
   upOutline,
 } from "../../plan/control-plane/operations/index.ts";
+import { hasPeers } from "../../plan/control-plane/steps/index.ts";
 import { refuse } from "../../plan/util/index.ts";
 import { printLine } from "../output.ts";
 import { checkRunningApp, deployRunningApp } from "./keep-app.ts";
@@ -28,6 +29,7 @@ import { canPrompt, confirm } from "../options/prompt.ts";
 import { presentCluster } from "./query-cluster.ts";
 import { forgetSteps, type OperationContext } from "./operation-context.ts";
 import { addressAt, addressOf, runOn, runOperation } from "./run-operation.ts";
+import { syncPeers } from "./sync-peers.ts";
 import { HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
 
 /** `control-plane resize`: changes a running cluster to the hosts and roles in the stack file. */
@@ -72,6 +74,7 @@ export async function resize(context: OperationContext): Promise<void> {
     const joined = await present(context);
     refuse("the resize", resizeProblems(plan, joined, [], { volumes: [], blocked: [] }));
     await runOperation(resizeAfter({ ...input, found: joined }), { ...settings, others: otherAddresses(plan, joined) });
+    if (hasPeers(plan)) await syncPeers(settings, plan, await presentCluster(settings, plan));
   };
   await deployRunningApp(context, { listsHosts: true, afterApply, isStage: abandoned.length > 0 });
   // A claim that belongs to the stack is created again, without its data.

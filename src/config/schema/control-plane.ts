@@ -261,15 +261,20 @@ export const controlPlaneSchema = z.discriminatedUnion(
       network: mapping({
         podSubnet: subnet("10.244.0.0/16").default("10.244.0.0/16").describe("CIDR range of all pods."),
         serviceSubnet: subnet("10.96.0.0/16").default("10.96.0.0/16").describe("CIDR range of all Services."),
-        plugin: choice(["routed", "flannel", "none"])
+        plugin: choice(["routed", "flannel", "wireguard", "none"])
           .default("routed")
           .describe(
-            "CNI plugin: `routed` configures routes between hosts of one layer-2 network, `flannel` a VXLAN overlay between any hosts; with `none` you install one.",
+            "CNI plugin: `routed` configures routes between hosts of one layer-2 network, `flannel` a VXLAN overlay between any hosts, `wireguard` an encrypted one; with `none` you install one.",
+          ),
+        firewall: flag()
+          .optional()
+          .describe(
+            "Whether each host closes the ports of etcd, the kubelet and metrics to machines outside the cluster, with nftables. `false` removes the rules. Default: true from edition 4 on, except on local hosts.",
           ),
         enforcePolicies: flag()
           .optional()
           .describe(
-            "Whether the stack installs a controller that enforces NetworkPolicies, which `routed` and `flannel` do not. Default: true; before edition 2 only on local hosts.",
+            "Whether the stack installs a controller that enforces NetworkPolicies, which these plugins do not. Default: true; before edition 2 only on local hosts.",
           ),
       })
         .prefault({})

@@ -1,3 +1,4 @@
+import { isPrivateAddress } from "../../plan/util/index.ts";
 import { isIP } from "node:net";
 import { hostsIn, serviceNamed, within } from "../../plan/calls/index.ts";
 import { type Selector, selects } from "../../plan/objects/index.ts";
@@ -9,7 +10,6 @@ import { showEnd, type SocketEnd, type Sockets } from "./sockets.ts";
 
 /** A connection that is allowed is reported after this many retries: a new pod's rules take a moment. */
 const patientRetries = 4;
-const privateSubnets = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10"];
 
 interface ServiceSpec {
   readonly clusterIPs?: readonly string[];
@@ -117,7 +117,7 @@ async function connectionCause(subject: Subject, pod: KubeObject, end: SocketEnd
   if (await allows(pod, { address, port }, evidence))
     return noAnswer(where, "check the address, that host and its firewall");
   // The addresses of a hosted API change.
-  const isPrivate = privateSubnets.some((subnet) => within(`${address}/32`, subnet));
+  const isPrivate = isPrivateAddress(address);
   const entry = `{ subnet: ${isPrivate ? `${address}/32` : "0.0.0.0/0"}, port: ${port} }`;
   return blocked(subject, where, entry, "outbound", isPrivate ? where : `port ${port}`);
 }

@@ -64,8 +64,9 @@ export function clusterNetwork(controlPlane: NetworkSettings): ClusterNetwork {
   }
   const { hosts, network, layout } = controlPlane;
   const targets = Object.values(layout?.targets ?? {}).flat();
-  const overlay = network.plugin === "flannel" ? parseSubnet(network.podSubnet) : undefined;
-  // Through flannel, a host connects to pods of other hosts from the first address of its pod range.
+  const hasTunnel = network.plugin === "flannel" || network.plugin === "wireguard";
+  const overlay = hasTunnel ? parseSubnet(network.podSubnet) : undefined;
+  // Through a tunnel, a host connects to pods of other hosts from the first address of its pod range.
   const addressesOf = ({ address, podSubnet }: (typeof hosts)[string]) => {
     const range = overlay && podSubnetOf({ address, podSubnet }, overlay);
     return [address, ...(range ? formatSubnet(range).split("/", 1) : [])];

@@ -27,6 +27,7 @@ import {
   parseSubnet,
   type Problem,
   problemAt,
+  problemsBelow,
   type Subnet,
 } from "../util/index.ts";
 import { hardeningProblems } from "./hardening/index.ts";
@@ -49,6 +50,7 @@ export function controlPlaneProblems(
     ...requirementProblems(placements, settings.hosts),
     ...addressProblems(settings),
     ...podSubnetProblems(settings),
+    ...localNetworkProblems(settings),
     ...balancerProblems(settings, placements),
     ...layoutProblems(settings, placements),
     ...hardeningProblems(settings),
@@ -208,6 +210,15 @@ function addressProblems(settings: KubeadmSettings): Problem[] {
     }
   }
   return problems;
+}
+
+function localNetworkProblems({ local, network: { plugin, firewall } }: KubeadmSettings): Problem[] {
+  if (!local) return [];
+  const rule = "it needs systemd, which local hosts do not run";
+  return problemsBelow("quorum:controlPlane.network", [
+    plugin === "wireguard" && ["plugin", { value: plugin, rule, fix: "set it to routed" }],
+    firewall === true && ["firewall", { value: true, rule, fix: "remove it" }],
+  ]);
 }
 
 function podSubnetProblems(settings: KubeadmSettings): Problem[] {

@@ -46,6 +46,8 @@ export function planControlPlane(settings: KubeadmSettings): ControlPlanePlan {
     endpoint: givenEndpoint(settings) ?? `${first.address}:${apiPort}`,
     network: { podSubnet: settings.network.podSubnet, serviceSubnet: settings.network.serviceSubnet },
     ...(settings.network.plugin === "flannel" && { overlay: true as const }),
+    ...(settings.network.plugin === "wireguard" && { wireguard: true as const }),
+    ...(settings.network.firewall !== undefined && { firewall: settings.network.firewall }),
     ...(settings.install === true && { install: true as const }),
     hosts,
     first,

@@ -2,7 +2,7 @@ import { nodePorts, parts } from "../catalog/index.ts";
 import { type Connection, type Graph, isPeer, type Peer, samePeer, tcp } from "../calls/index.ts";
 import { balancerMetricsPort } from "./balancer/index.ts";
 import { etcdJobNames } from "./etcd-jobs/index.ts";
-import { type ControlPlanePlan, type EtcdMember, vxlanPort } from "./layout/index.ts";
+import { type ControlPlanePlan, type EtcdMember, vxlanPort, wireguard } from "./layout/index.ts";
 
 /** One row of the firewall's table. */
 export interface OpenPort {
@@ -17,7 +17,7 @@ export interface OpenPort {
 /** The parts of a plan that determine which ports are open on which hosts. */
 export type FirewallPlan = Pick<
   ControlPlanePlan,
-  "placements" | "hosts" | "balancer" | "etcd" | "apiServers" | "metrics" | "overlay"
+  "placements" | "hosts" | "balancer" | "etcd" | "apiServers" | "metrics" | "overlay" | "wireguard"
 >;
 
 /** Up to this number, hosts with a listener are listed by name: as many as can have etcd members. */
@@ -184,8 +184,11 @@ function etcdListeners(
 }
 
 /** Between the pods of different hosts, and from a host to pods elsewhere, as an API server calls a webhook. */
-function podRows({ hosts, overlay }: FirewallPlan, nodes: string): OpenPort[] {
+function podRows(plan: FirewallPlan, nodes: string): OpenPort[] {
+  const { hosts, overlay } = plan;
   if (hosts.length < 2) return [];
+  if (plan.wireguard)
+    return [{ port: String(wireguard.port), protocol: "UDP", on: nodes, from: nodes, what: "pods (WireGuard)" }];
   if (overlay) return [{ port: String(vxlanPort), protocol: "UDP", on: nodes, from: nodes, what: "pods (VXLAN)" }];
   const routed = hosts.some(({ podSubnet }) => podSubnet !== undefined);
   return [

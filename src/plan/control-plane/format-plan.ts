@@ -129,6 +129,11 @@ export function formatPlan(
           ]),
         ],
       ),
+      ...(plan.firewall
+        ? [
+            "Each host closes the cluster's internal ports to other machines. Any other firewall must allow these connections.",
+          ]
+        : []),
     ],
     ...(records.length === 0 ? [] : [[heading("DNS records"), table(["name", "an A record for each of"], records)]]),
     [

@@ -3,10 +3,11 @@ import {
   givenEndpoint,
   type KubeadmSettings,
   type Placement,
+  publicAddressOf,
   quorumOf,
 } from "./layout/index.ts";
 import { healthPath } from "./members/index.ts";
-import { list } from "../util/index.ts";
+import { isPrivateAddress, list } from "../util/index.ts";
 
 type PlacedHosts = Pick<ControlPlanePlan, "hosts" | "placements">;
 
@@ -44,7 +45,13 @@ export function warningsOf(settings: KubeadmSettings, { hosts, placements }: Pla
     ...sharedFailureDomains(members, "hypervisor", "machine"),
   );
   if (hosts.length > 1 && settings.network.plugin === "routed") {
-    warnings.push("network.plugin routed needs all hosts on one layer-2 network; otherwise use flannel");
+    warnings.push("network.plugin routed needs all hosts on one layer-2 network; otherwise use wireguard");
+  }
+  const isPublic = hosts.some((host) => !isPrivateAddress(publicAddressOf(host)));
+  if (isPublic && settings.metrics && !settings.local && settings.network.firewall === undefined) {
+    warnings.push(
+      "the metrics ports of the hosts answer anyone: set network.firewall to true, or to false if another firewall closes them",
+    );
   }
   if (!hosts.some((host) => host.schedulable)) {
     warnings.push("no host accepts ordinary pods: set schedulable: true on one or add a worker");

@@ -1,5 +1,5 @@
-import { type ControlPlanePlan, publicAddressOf } from "./layout/index.ts";
-import { parseAddress } from "../util/index.ts";
+import { type ControlPlanePlan, type PlannedHost, publicAddressOf } from "./layout/index.ts";
+import { isPrivateAddress, parseAddress } from "../util/index.ts";
 
 /** What a plan shows of the stack that runs on its hosts. */
 export interface StackOnHosts {
@@ -10,16 +10,24 @@ export interface StackOnHosts {
   readonly volumes: readonly { readonly claim: string; readonly host?: string | undefined }[];
 }
 
+/** A plan resolves no names, so it cannot tell the address of a host whose only public one is behind the name for SSH. */
+function recordOf(host: PlannedHost): string {
+  const address = publicAddressOf(host);
+  const { sshAddress = address } = host;
+  const isBehindName = isPrivateAddress(address) && parseAddress(sshAddress) === undefined;
+  return isBehindName ? `the public address of ${sshAddress}` : address;
+}
+
 /** The A records that the API and the ingress need. */
 export function dnsRecords(
   { endpoint, balancer, hosts }: ControlPlanePlan,
   { ingressPorts, hostnames }: StackOnHosts,
 ): [name: string, addresses: string][] {
   const [api = ""] = endpoint.split(":");
-  const servers = hosts.filter(({ role }) => role === "control-plane").map(publicAddressOf);
+  const servers = hosts.filter(({ role }) => role === "control-plane").map(recordOf);
   const ofApi: [string, string] = [api, balancer?.address ?? `${servers.join(", ")}; or your own load balancer`];
   const ingress =
-    ingressPorts.length > 0 ? hosts.map(publicAddressOf).join(", ") : "the load balancer of the ingress controller";
+    ingressPorts.length > 0 ? hosts.map(recordOf).join(", ") : "the load balancer of the ingress controller";
   return [
     ...(parseAddress(api) === undefined ? [ofApi] : []),
     ...hostnames.map((name): [string, string] => [name, ingress]),

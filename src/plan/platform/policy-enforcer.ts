@@ -11,14 +11,14 @@ export type EnforcedNetwork =
       readonly local?: boolean | undefined;
       readonly network?:
         | {
-            readonly plugin?: "routed" | "flannel" | "none" | undefined;
+            readonly plugin?: "routed" | "flannel" | "wireguard" | "none" | undefined;
             readonly enforcePolicies?: boolean | undefined;
           }
         | undefined;
     };
 
 /**
- * Whether the stack installs a NetworkPolicy enforcer: `routed` and `flannel` do not enforce them, and every other
+ * Whether the stack installs a NetworkPolicy enforcer: quorum's plugins do not enforce them, and every other
  * plugin is the user's own.
  */
 export function installsPolicyEnforcer(controlPlane: EnforcedNetwork): boolean {

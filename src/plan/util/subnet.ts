@@ -42,6 +42,16 @@ export function contains(subnet: Subnet, address: number): boolean {
   return address >= subnet.base && address < subnet.base + size(subnet);
 }
 
+/** The ranges of RFC 1918, and that of RFC 6598, which carriers and VPNs use. */
+const privateSubnets = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10"].flatMap(
+  (text) => parseSubnet(text) ?? [],
+);
+
+export function isPrivateAddress(text: string): boolean {
+  const address = parseAddress(text);
+  return address !== undefined && privateSubnets.some((subnet) => contains(subnet, address));
+}
+
 export function overlap(a: Subnet, b: Subnet): boolean {
   return contains(a, b.base) || contains(b, a.base);
 }

@@ -228,7 +228,7 @@ describe("a kubeadm control plane", () => {
       members: ["h0", "h1", "h2"],
       quorum: 2,
       tolerance: 1,
-      warnings: ["network.plugin routed needs all hosts on one layer-2 network; otherwise use flannel"],
+      warnings: ["network.plugin routed needs all hosts on one layer-2 network; otherwise use wireguard"],
     });
   });
 

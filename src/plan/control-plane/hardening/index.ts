@@ -12,4 +12,5 @@ export {
   kubeletPatch,
   protectsKernel,
   reservedLines,
+  shutdownLines,
 } from "./kubelet-config.ts";

@@ -9,7 +9,7 @@ import {
   smallMachine,
 } from "../layout/index.ts";
 import { cipherSuites } from "./hardening.ts";
-import { putFile } from "../../util/index.ts";
+import { putFile, shellText } from "../../util/index.ts";
 
 const kind = { apiVersion: "kubelet.config.k8s.io/v1beta1", kind: "KubeletConfiguration" };
 
@@ -53,10 +53,32 @@ export function kubeletDocument(settings: KubeadmSettings, host?: PlannedHost): 
     streamingConnectionIdleTimeout: "30m0s",
     tlsMinVersion: "VersionTLS12",
     tlsCipherSuites: cipherSuites,
+    // kube-proxy and the control plane are critical pods, which stop last.
+    ...(setsShutdownPeriod(settings) && {
+      shutdownGracePeriod: `${shutdownSeconds}s`,
+      shutdownGracePeriodCriticalPods: "5s",
+    }),
     ...settings.kubelet,
     ...host?.kubelet,
     ...kind,
   };
+}
+
+/** The package unattended-upgrades limits logind's delay to this, in a file that overrides the kubelet's. */
+const shutdownSeconds = 30;
+
+/** The kubelet rejects periods that contradict each other, so one that the user sets replaces all of quorum's. */
+function setsShutdownPeriod({ shutsDownGracefully, local, kubelet, hosts }: KubeadmSettings): boolean {
+  if (shutsDownGracefully !== true || local) return false;
+  const given = [kubelet, ...Object.values(hosts).map((host) => host.kubelet ?? {})];
+  return !given.some((fields) => Object.keys(fields).some((key) => key.startsWith("shutdownGracePeriod")));
+}
+
+/** Lines that let the kubelet delay a shutdown. */
+export function shutdownLines(settings: KubeadmSettings, { name, address, role }: PlannedHost): string[] {
+  if (!setsShutdownPeriod(settings) || role === "etcd") return [];
+  const key = `quorum:controlPlane.hosts.${name}`;
+  return [shellText("hosts/shutdown-delay.sh", { key, address, seconds: shutdownSeconds })];
 }
 
 /** A host's own settings, which kubeadm applies as a patch to the common ones. */

@@ -1,6 +1,8 @@
 /** Directory on each host for quorum's files. It is inside kubeadm's own, so that a backup of one includes the other. */
 export const hostDirectory = "/etc/kubernetes/quorum";
 export const patchesDirectory = `${hostDirectory}/patches`;
+/** Holds the list of a host's peers, and the scripts of its firewall and its tunnel. */
+export const networkDirectory = `${hostDirectory}/network`;
 export const discoveryFile = `${hostDirectory}/join/discovery.conf`;
 export const criSocket = "unix:///run/containerd/containerd.sock";
 /** Annotation of a node with the address that SSH connects to: the node itself has only its InternalIP. */

@@ -1,6 +1,6 @@
 import type { BalancerSettings } from "./balancer-settings.ts";
 import type { HardeningSettings } from "./hardening-settings.ts";
-import { byKey, parseAddress, parseSubnet, part, type Subnet } from "../../util/index.ts";
+import { byKey, isPrivateAddress, parseAddress, parseSubnet, part, type Subnet } from "../../util/index.ts";
 
 /** A taint, as in Kubernetes. */
 export interface NodeTaint {
@@ -104,7 +104,7 @@ export interface KubeadmSettings extends HardeningSettings {
    * (2381) and of kube-proxy (10249) are plain HTTP without authentication: any client that can connect to a host at these
    * ports can read etcd's size, members and write rate, but no keys or values. etcd's own TLS would be worse: at its metrics
    * port it requires a client certificate, which the kubelet's probes do not have, and at its client port such a certificate
-   * can read every Secret. If others can reach the hosts' network, block both ports with a firewall, or set this to false.
+   * can read every Secret. If others can reach the hosts' network, set `network.firewall`, or set this to false.
    */
   readonly metrics: boolean;
   /** Hosts by name, which is also the node name. */
@@ -120,13 +120,21 @@ export interface KubeadmSettings extends HardeningSettings {
   readonly balancer?: BalancerSettings | undefined;
   /**
    * Subnets, and how pods reach other hosts: by routes, which need all hosts on one layer-2 network, by flannel's
-   * overlay, or by the user's own CNI plugin.
+   * overlay, by WireGuard, or by the user's own CNI plugin.
    */
   readonly network: {
     readonly podSubnet: string;
     readonly serviceSubnet: string;
-    readonly plugin: "routed" | "flannel" | "none";
+    readonly plugin: "routed" | "flannel" | "wireguard" | "none";
+    /** Whether hosts close the cluster's ports to other machines. @default false */
+    readonly firewall?: boolean | undefined;
   };
+  /** The firewall never closes the port of SSH. */
+  readonly ssh?: { readonly port?: number };
+  /** Whether the firewall also closes the ports of MetalLB. @default false */
+  readonly hasMetallb?: boolean | undefined;
+  /** Whether hosts delay a shutdown until their pods have ended. @default false */
+  readonly shutsDownGracefully?: boolean | undefined;
   /** @default containerd's own settings */
   readonly proxy?: ImageProxySettings | undefined;
   /** KubeletConfiguration fields for all hosts. */
@@ -167,13 +175,14 @@ export function byName(settings: KubeadmSettings): [string, HostSettings][] {
   return Object.entries(settings.hosts).sort(byKey);
 }
 
-/** The address at which clients from outside reach a host. */
+/** The address at which clients from outside reach a host: a public one, if it has any. `sshAddress` may be that of a VPN. */
 export function publicAddressOf({
   address,
   addresses = [],
   sshAddress = address,
 }: Pick<HostSettings, "address" | "addresses" | "sshAddress">): string {
-  return [...addresses, sshAddress].find((item) => parseAddress(item) !== undefined) ?? address;
+  const all = [...addresses, sshAddress, address].filter((item) => parseAddress(item) !== undefined);
+  return all.find((item) => !isPrivateAddress(item)) ?? all[0] ?? address;
 }
 
 /** Number of hosts that fit into a pod subnet. */

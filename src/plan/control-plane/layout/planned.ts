@@ -38,6 +38,9 @@ export interface PlannedStep {
   readonly host: string;
   readonly action:
     | "prepare"
+    | "identity"
+    | "peers"
+    | "firewall"
     | "network"
     | "balancer"
     | "authorities"
@@ -60,6 +63,10 @@ export interface ControlPlanePlan {
   readonly network: Pick<KubeadmSettings["network"], "podSubnet" | "serviceSubnet">;
   /** Whether pods reach other hosts through VXLAN. @default false */
   readonly overlay?: true;
+  /** Whether pods reach other hosts through WireGuard. @default false */
+  readonly wireguard?: true;
+  /** Whether hosts close the cluster's ports to other machines; undefined if neither the stack nor its edition decides it. */
+  readonly firewall?: boolean;
   /** Whether new hosts get their container runtime and binaries from quorum. @default false */
   readonly install?: true;
   /** Control-plane hosts, starting with the one that bootstraps the cluster, then workers; each sorted by name. */

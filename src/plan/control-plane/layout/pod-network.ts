@@ -4,9 +4,11 @@ import { lines } from "../../util/index.ts";
 export const cniFile = "/etc/cni/net.d/10-quorum.conflist";
 /** UDP port of flannel's packets between hosts. */
 export const vxlanPort = 8472;
+/** The port is not WireGuard's usual one, which an administrator's VPN may have. The key is outside the directories of backups. */
+export const wireguard = { device: "quorum-wg", port: 51_830, keyFile: "/etc/wireguard/quorum-wg.pem" } as const;
 
 /**
- * CNI configuration of the plugins `routed` and `flannel`: a point-to-point link for each pod, addresses from the host's own range.
+ * CNI configuration of quorum's plugins: a point-to-point link for each pod, addresses from the host's own range.
  *
  * Not a bridge: with one, Service traffic between pods of a host would need masquerading to find its way back.
  */

@@ -6,6 +6,7 @@ import {
   waitForKubeadmLines,
 } from "../layout/index.ts";
 import { endSeconds, etcdFunctions, podFunctionsOf } from "../members/index.ts";
+import { removeFirewall } from "../steps/index.ts";
 import { leavingRecords, type LiveMember, type LiveNode } from "./cluster-state.ts";
 import type { LeavingHost } from "./leaving-hosts.ts";
 import type { LocalVolume } from "./drain-blockers.ts";
@@ -125,6 +126,7 @@ export function resetScript({ clusterName }: ControlPlanePlan, host: LeavingHost
       address,
       hostFolder: hostDirectory,
       cluster: shellQuote(clusterName),
+      removeFirewall,
     }),
   );
 }

@@ -2,9 +2,11 @@ import { balancerScript } from "../balancer/index.ts";
 import type { ControlPlanePlan, PlannedHost, StepContext } from "../layout/index.ts";
 import { encryptScript, settleScript } from "../hardening/index.ts";
 import { authoritiesScript, etcdHostScript, etcdTicketScript } from "./etcd-host-step.ts";
+import { firewallScript } from "./firewall-step.ts";
 import { networkScript, nodeScript, prepareScript } from "./host-steps.ts";
 import { changeScript, initScript, kubeconfigScript } from "./init-step.ts";
 import { joinScript, ticketScript } from "./join-step.ts";
+import { identityScript, peersScript } from "./peers.ts";
 import { type OrderedStep, orderSteps } from "./step-order.ts";
 
 /** One step on one host, with its script. */
@@ -26,8 +28,15 @@ export const kubeconfigStep = "kubeconfig";
 export function hostScripts(context: StepContext): HostScript[] {
   const { plan } = context;
   const { first } = plan;
+  const machines = [...plan.hosts, ...plan.etcdHosts];
   const scripts: Readonly<Record<OrderedStep["action"], (of: PlannedHost) => Omit<HostScript, "name">>> = {
     prepare: (host) => ({ host, script: prepareScript(context, host) }),
+    identity: (host) => {
+      const previous = machines[machines.indexOf(host) - 1];
+      return { host, script: identityScript(context, host), ...(previous && { input: nameOf("identity", previous) }) };
+    },
+    peers: (host) => ({ host, script: peersScript, input: nameOf("identity", machines.at(-1) ?? first) }),
+    firewall: (host) => ({ host, script: firewallScript(context, host) }),
     network: (host) => ({ host, script: networkScript(context, host) }),
     balancer: (host) => ({ host, script: balancerScript(context, host) }),
     authorities: (host) => ({ host, script: authoritiesScript(context) }),

@@ -61,3 +61,26 @@ export function proxyLines({ settings, mirror }: StepContext, { name, address }:
     `cmp -s ${proxyFile} ${applied} || { : > ${applied}; ${restart}; cp ${proxyFile} ${applied}; }`,
   ];
 }
+
+/** Lines that run a script before the kubelet at each boot, and `SCRIPT watch` until after the containers have stopped. */
+export function watchUnitLines(unit: string, description: string, script: string): string[] {
+  const text = lines(
+    "[Unit]",
+    `Description=${description}`,
+    "After=network.target nftables.service",
+    "Before=containerd.service kubelet.service",
+    "StartLimitIntervalSec=0",
+    "[Service]",
+    `ExecStartPre=${script}`,
+    `ExecStart=${script} watch`,
+    "Restart=always",
+    "RestartSec=2",
+    "[Install]",
+    "WantedBy=multi-user.target",
+  );
+  return [
+    putFile(`/etc/systemd/system/${unit}.service`, "644", text),
+    // A restart would interrupt the tunnel. The running service calls the new script when it has something to restore.
+    `{ systemctl daemon-reload && systemctl enable --quiet --now ${unit}; } >&2 || fail "systemd cannot start ${unit}; check 'journalctl -u ${unit}' on that host"`,
+  ];
+}

@@ -25,6 +25,7 @@ import {
   protectsKernel,
   reservedLines,
   servingLines,
+  shutdownLines,
   signingLines,
   toYaml,
 } from "../hardening/index.ts";
@@ -32,7 +33,9 @@ import { noBalancerLines } from "../balancer/index.ts";
 import { proxyLines, serviceLines } from "./host-services.ts";
 import { flannelLines } from "./flannel.ts";
 import { installLines } from "./install.ts";
-import { podNetworkCheckLines } from "./preflight.ts";
+import { networkToolLines, pluginCheckLines, routerCheckLines } from "./preflight.ts";
+import { removeFirewall } from "./firewall-step.ts";
+import { wireguardLines } from "./wireguard.ts";
 import { machineLines } from "./machine-checks.ts";
 import { newcomerLines } from "./newcomer-checks.ts";
 import { byKey, lines, prelude, putFile, shellQuote, shellText } from "../../util/index.ts";
@@ -58,6 +61,7 @@ export function prepareScript(context: StepContext, host: PlannedHost): string {
   const key = `quorum:controlPlane.hosts.${host.name}`;
   return lines(
     prelude,
+    ...(settings.local ? [] : pluginCheckLines(context, host)),
     ...installLines(context, host, joinsEtcd(plan, host)),
     shellText("hosts/host-programs.sh", {
       host: host.name,
@@ -68,6 +72,7 @@ export function prepareScript(context: StepContext, host: PlannedHost): string {
       socket: criSocket.replace("unix://", ""),
       runtimeSeconds,
     }),
+    ...networkToolLines(context, host),
     ...machineLines(settings, host),
     ...newcomerLines(context, host),
     shellText("hosts/cluster-marker.sh", {
@@ -79,6 +84,8 @@ export function prepareScript(context: StepContext, host: PlannedHost): string {
       hostFolder: hostDirectory,
     }),
     ...serviceLines(settings, host),
+    ...(settings.local || plan.firewall ? [] : [removeFirewall]),
+    ...shutdownLines(settings, host),
     ...proxyLines(context, host),
     ...kernelLines(settings, key),
     ...(protectsKernel(settings, host) ? protectLines(key) : []),
@@ -98,13 +105,13 @@ function joinsEtcd({ etcd }: ControlPlanePlan, { name }: PlannedHost): boolean {
 /** Sets up a host's pod network: addresses, routes to the other hosts, and outbound traffic. */
 export function networkScript(context: StepContext, host: PlannedHost): string {
   const { settings, plan } = context;
-  const isOverlay = settings.network.plugin === "flannel";
+  const isOverlay = plan.overlay ?? plan.wireguard ?? false;
   const script = `${hostDirectory}/network.sh`;
   const unit = "quorum-network.service";
   return lines(
     prelude,
-    ...(settings.local ? [] : podNetworkCheckLines(context, host)),
-    ...(isOverlay ? overlayConflistLines(host) : [putFile(cniFile, "600", cniConflist(host))]),
+    ...(settings.local ? [] : routerCheckLines(context, host)),
+    ...(isOverlay ? overlayLines(context, host) : [putFile(cniFile, "600", cniConflist(host))]),
     putFile(script, "755", networkFile(host, isOverlay ? [] : plan.hosts, settings.network.podSubnet)),
     script,
     ...(settings.local
@@ -132,11 +139,17 @@ export function networkScript(context: StepContext, host: PlannedHost): string {
   );
 }
 
-/** Pods get the MTU of the host's interface, less the 50 bytes of VXLAN's headers. */
-function overlayConflistLines(host: PlannedHost): string[] {
+/**
+ * Pods get the MTU of the host's interface, less the tunnel's headers: 50 bytes for VXLAN, 80 for WireGuard. WireGuard is meant for
+ * routes through the internet, which has no jumbo frames.
+ */
+function overlayLines(context: StepContext, host: PlannedHost): string[] {
   return [
     `mtu=$(ip -4 address show to ${host.address} | sed -n '1s/.* mtu \\([0-9]*\\) .*/\\1/p')`,
-    `printf %s ${shellQuote(cniConflist(host))} | sed 's/"ipMasq"/"mtu": '$((mtu - 50))', &/' | put ${cniFile} 600`,
+    ...(context.plan.wireguard
+      ? ["mtu=$(((mtu < 1500 ? mtu : 1500) - 80))", ...wireguardLines(context, host)]
+      : ["mtu=$((mtu - 50))"]),
+    `printf %s ${shellQuote(cniConflist(host))} | sed 's/"ipMasq"/"mtu": '$mtu', &/' | put ${cniFile} 600`,
   ];
 }
 
@@ -232,6 +245,7 @@ function kernelLines(settings: KubeadmSettings, key: string): string[] {
       : [
           putFile("/etc/modules-load.d/quorum.conf", "644", lines(...modules)),
           putFile("/etc/sysctl.d/90-quorum.conf", "644", "net.ipv4.ip_forward = 1\n"),
+          shellText("hosts/inotify.sh"),
         ]),
   ];
 }

@@ -5,3 +5,5 @@ export { certificatesScript, factsOf, initScript } from "./init-step.ts";
 export { shownSteps } from "./step-order.ts";
 export { hostBinaries, installMarker, stageReleaseScript } from "./install.ts";
 export { preflightScript } from "./preflight.ts";
+export { removeFirewall } from "./firewall-step.ts";
+export { admitPlannedScript, hasPeers, keepPeersScript, ownPeerScript, type UnplannedPeer } from "./peers.ts";

@@ -1,6 +1,7 @@
 import { hostDirectory, type KubeadmSettings, type PlannedHost, type StepContext } from "../layout/index.ts";
 import { kubeletDocument } from "../hardening/index.ts";
 import { releaseDirectory } from "../members/index.ts";
+import { kernelHasWireguard } from "./wireguard.ts";
 import { lines, prelude, shellQuote, shellText } from "../../util/index.ts";
 
 /** Exists on a host whose container runtime and Kubernetes binaries quorum has installed. */
@@ -36,10 +37,8 @@ export function installLines({ settings, mirror }: StepContext, host: PlannedHos
     ...installCheckLines(settings, host),
     `if [ -n "$installs" ]; then`,
     proxyFunction(settings),
-    shellText("hosts/install-packages.sh", {
-      ...values,
-      packages: needsEtcdctl ? `${packages} etcd-client` : packages,
-    }),
+    ...packageLines(settings, host, needsEtcdctl),
+    shellText("hosts/install-packages.sh", values),
     ...(failSwapOn === false ? [] : [shellText("hosts/swap-off.sh")]),
     `if ${hasJoined}; then`,
     `[ "$(kubeadm version -o short)" = v${values.version} ] || fail "quorum:controlPlane.kubernetesVersion is ${values.version}, but ${host.name} runs $(kubeadm version -o short) and up does not upgrade; restore the value, or run 'npx quorum control-plane upgrade ${values.version}'"`,
@@ -53,6 +52,22 @@ export function installLines({ settings, mirror }: StepContext, host: PlannedHos
     }),
     `fi`,
     `fi`,
+  ];
+}
+
+/** Lines that set `packages` to those that a host needs. */
+function packageLines(settings: KubeadmSettings, { role }: PlannedHost, needsEtcdctl: boolean): string[] {
+  const hasTunnel = settings.network.plugin === "wireguard" && role !== "etcd";
+  const all = [
+    packages,
+    ...(needsEtcdctl ? ["etcd-client"] : []),
+    ...(settings.network.firewall ? ["nftables"] : []),
+    ...(settings.shutsDownGracefully ? ["dbus"] : []),
+    ...(hasTunnel ? ["wireguard-tools"] : []),
+  ];
+  return [
+    `packages="${all.join(" ")}"`,
+    ...(hasTunnel ? [`${kernelHasWireguard} || packages="$packages wireguard-go"`] : []),
   ];
 }
 

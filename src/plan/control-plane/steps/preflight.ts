@@ -1,6 +1,7 @@
-import { cniFile, hostDirectory, type PlannedHost, type StepContext } from "../layout/index.ts";
+import { apiPort, cniFile, hostDirectory, type PlannedHost, type StepContext } from "../layout/index.ts";
 import { installCheckLines } from "./install.ts";
-import { lines, parseAddress, prelude } from "../../util/index.ts";
+import { kernelHasWireguard, wireguardScript } from "./wireguard.ts";
+import { lines, parseAddress, prelude, shellText } from "../../util/index.ts";
 
 const key = "quorum:controlPlane";
 
@@ -9,7 +10,10 @@ export function preflightScript(context: StepContext, host: PlannedHost): string
   return lines(
     prelude,
     ...installCheckLines(context.settings, host),
-    ...podNetworkCheckLines(context, host),
+    ...pluginCheckLines(context, host),
+    ...routerCheckLines(context, host),
+    ...networkToolLines(context, host).map((line) => `[ -n "\${installs:-}" ] || ${line}`),
+    ufwLines(context, host),
     `[ ! -e ${hostDirectory}/init.done ] && [ ! -e ${hostDirectory}/join.done ] || exit 0`,
     ...(host.role === "etcd" ? [] : endpointCheckLines(context, host)),
   );
@@ -17,23 +21,70 @@ export function preflightScript(context: StepContext, host: PlannedHost): string
 
 const behindRouter = (address: string) => `ip -4 route get ${address} 2>/dev/null | grep -q ' via '`;
 
-/** Lines that reject a change of the plugin, and routes between hosts that have no common layer 2. */
-export function podNetworkCheckLines({ settings, plan }: StepContext, host: PlannedHost): string[] {
+const hasPodNetwork = `[ -e ${cniFile} ] && [ -e /etc/kubernetes/kubelet.conf ]`;
+
+/** Lines that reject a change of the plugin. Replacing `routed` or `flannel` with one's own, or the reverse, is left to the user. */
+export function pluginCheckLines({ settings }: StepContext, { role }: PlannedHost): string[] {
   const { plugin } = settings.network;
-  if (host.podSubnet === undefined) return [];
-  const others = plan.hosts.filter(({ name }) => name !== host.name).map(({ address }) => address);
+  if (role === "etcd") return [];
+  const hasJoined = `[ -e ${hostDirectory}/init.done ] || [ -e ${hostDirectory}/join.done ]`;
   return [
-    `if [ -e ${cniFile} ] && [ -e /etc/kubernetes/kubelet.conf ]; then`,
-    `  grep -q '"mtu"' ${cniFile} && was=flannel || was=routed`,
-    `  [ $was = ${plugin} ] || fail "${key}.network.plugin is ${plugin}, but the cluster was created with $was, which cannot be changed; restore the value"`,
-    ...(plugin === "routed" && others.length > 0
+    `was=${plugin}`,
+    ...(plugin === "wireguard" ? [`if ${hasJoined}; then was=none; fi`] : []),
+    ...(plugin === "none"
+      ? []
+      : [`if ${hasPodNetwork}; then grep -q '"mtu"' ${cniFile} && was=flannel || was=routed; fi`]),
+    `[ ! -e ${wireguardScript} ] || was=wireguard`,
+    `[ $was = ${plugin} ] || fail "${key}.network.plugin is ${plugin}, but the cluster was created with $was, which cannot be changed; restore the value"`,
+  ];
+}
+
+/** Lines that reject routes between hosts that have no common layer 2. */
+export function routerCheckLines({ settings, plan }: StepContext, host: PlannedHost): string[] {
+  const others = plan.hosts.filter(({ name }) => name !== host.name).map(({ address }) => address);
+  if (settings.network.plugin !== "routed" || host.podSubnet === undefined || others.length === 0) return [];
+  return [
+    `${hasPodNetwork} || for other in ${others.join(" ")}; do ! ${behindRouter("$other")} || fail "${key}.network.plugin is routed, which needs all hosts in one layer-2 network, but ${host.name} reaches $other through a router; for a new cluster, set it to wireguard or flannel"; done`,
+  ];
+}
+
+/** Lines that reject a host without the programs of its firewall or its tunnel. */
+export function networkToolLines({ plan }: StepContext, { name, address, role }: PlannedHost): string[] {
+  const has = (program: string) => `command -v ${program} >/dev/null`;
+  const lacks = `${key}.network.plugin is wireguard, but ${name} has no`;
+  return [
+    ...(plan.firewall
       ? [
-          `else`,
-          `  for other in ${others.join(" ")}; do ! ${behindRouter("$other")} || fail "${key}.network.plugin is routed, which needs all hosts in one layer-2 network, but ${host.name} reaches $other through a router; for a new cluster, set it to flannel"; done`,
+          `${has("nft")} || fail "${key}.network.firewall is true, but ${name} has no nft; install nftables on ${address}, or set it to false"`,
         ]
       : []),
-    `fi`,
+    ...(plan.wireguard && role !== "etcd"
+      ? [
+          `${has("wg")} || fail "${lacks} wg; install wireguard-tools on ${address}"`,
+          `${kernelHasWireguard} || ${has("wireguard-go")} || ${has("wireguard")} || fail "${lacks} WireGuard in its kernel; install wireguard-go on ${address}"`,
+        ]
+      : []),
   ];
+}
+
+/** Lines that name an active ufw. Only a stack with quorum's own firewall is rejected for it, and only on a new host. */
+export function ufwLines({ plan }: StepContext, { name, address, role }: PlannedHost): string {
+  const { podSubnet } = plan.network;
+  const others = [...plan.hosts, ...plan.etcdHosts].filter((host) => host.name !== name);
+  const rules = [
+    `route allow from ${podSubnet}`,
+    `route allow to ${podSubnet}`,
+    ...(role === "control-plane" ? [`allow ${plan.balancer?.port ?? apiPort}/tcp`] : []),
+  ];
+  return shellText("hosts/ufw.sh", {
+    key: `${key}.hosts.${name}`,
+    address,
+    podSubnet,
+    hostFolder: hostDirectory,
+    sources: [...others.map((host) => host.address), podSubnet].join(" "),
+    others: rules.map((rule) => `ufw ${rule}`).join("; "),
+    refuses: String(plan.firewall === true),
+  });
 }
 
 function endpointCheckLines({ plan: { balancer, endpoint } }: StepContext, host: PlannedHost): string[] {

@@ -9,6 +9,7 @@ import {
   toleranceOf,
 } from "../layout/index.ts";
 import { balancerHost } from "../balancer/index.ts";
+import { hasPeers } from "./peers.ts";
 
 /** One step of a plan; host-scripts.ts has its script. */
 export interface OrderedStep {
@@ -21,7 +22,7 @@ export interface OrderedStep {
 
 type Ordered = Pick<
   ControlPlanePlan,
-  "first" | "hosts" | "etcdHosts" | "placements" | "balancer" | "overlay" | "install"
+  "first" | "hosts" | "etcdHosts" | "placements" | "balancer" | "overlay" | "install" | "firewall" | "wireguard"
 >;
 
 /**
@@ -38,6 +39,7 @@ export function orderSteps(plan: Ordered, health = countingMembers(plan.placemen
   // keepalived ignores hosts that its configuration lacks, and would claim the address beside one that has just joined.
   const peers = balancer?.kind === "haproxy" ? others.filter((host) => balancerHost(balancer, host) !== undefined) : [];
   return [
+    ...(preparesAllFirst(plan) ? admitting(plan) : []),
     ...preparing(plan, first),
     // Dedicated etcd hosts come before the API server that needs them, and after the CA that signs their certificates.
     ...(etcdHosts.length === 0 ? [] : [step("authorities", first, "creates the CAs")]),
@@ -74,17 +76,36 @@ const step = (action: OrderedStep["action"], of: PlannedHost, summary: string): 
   summary,
 });
 
-function preparing({ balancer, overlay, install }: Ordered, host: PlannedHost): OrderedStep[] {
-  const share = balancerHost(balancer, host);
+/** Every host must accept a new one before that joins. A firewall that is turned off is removed when its host is prepared. */
+const preparesAllFirst = (plan: Ordered): boolean => hasPeers(plan) || plan.firewall === false;
+
+function admitting(plan: Ordered): OrderedStep[] {
+  const machines = [...plan.hosts, ...plan.etcdHosts];
+  if (!hasPeers(plan)) return machines.map((host) => prepareStep(plan, host));
+  const identity = plan.wireguard ? "addresses and public key" : "addresses";
   return [
-    step(
-      "prepare",
-      host,
-      `${install ? "installs containerd and Kubernetes" : "checks the machine"}, writes kubeadm's files`,
-    ),
+    ...machines.flatMap((host) => [prepareStep(plan, host), step("identity", host, `reports its ${identity}`)]),
+    ...machines.flatMap((host) => [
+      step("peers", host, "accepts the other hosts"),
+      ...(plan.firewall ? [step("firewall", host, "closes the cluster's ports to other machines")] : []),
+    ]),
+  ];
+}
+
+function prepareStep({ install }: Ordered, host: PlannedHost): OrderedStep {
+  const summary = `${install ? "installs containerd and Kubernetes" : "checks the machine"}, writes kubeadm's files`;
+  return step("prepare", host, summary);
+}
+
+function preparing(plan: Ordered, host: PlannedHost): OrderedStep[] {
+  const { balancer, overlay, wireguard } = plan;
+  const share = balancerHost(balancer, host);
+  const transport = wireguard ? "WireGuard" : overlay ? "VXLAN" : "routes";
+  return [
+    ...(preparesAllFirst(plan) ? [] : [prepareStep(plan, host)]),
     ...(host.podSubnet === undefined
       ? []
-      : [step("network", host, `pods get ${host.podSubnet}, ${overlay ? "VXLAN" : "routes"} to the others`)]),
+      : [step("network", host, `pods get ${host.podSubnet}, ${transport} to the others`)]),
     // Before the host's API server, as the endpoint must work as soon as that starts.
     ...(balancer === undefined || share === undefined
       ? []
