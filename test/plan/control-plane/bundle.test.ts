@@ -194,6 +194,14 @@ describe("its runner", () => {
     expect(log().slice(4)).toEqual(["ticket", "join for another"]);
   });
 
+  it("reruns a step that returns to the plan", () => {
+    for (const planned of [steps, steps.slice(1), steps]) {
+      writeFileSync(join(directory, "stick/run.sh"), runnerScript(planned));
+      run(first.address);
+    }
+    expect(log()).toEqual(["init", "init"]);
+  });
+
   it("resumes from a failed step", () => {
     writeFileSync(join(directory, "stick/scripts/1-h0-init.sh"), "echo broken >&2; exit 3");
     expect(run(first.address)).toMatchObject({

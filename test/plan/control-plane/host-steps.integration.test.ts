@@ -81,6 +81,17 @@ describe("on a host", () => {
       expect([host.has("etc/sysctl.d"), host.has("etc/modules-load.d")]).toEqual([false, false]);
     });
 
+    it("removes a firewall that is turned off, with the record of its step", () => {
+      const files = ["etc/kubernetes/quorum/network/firewall.sh", "var/lib/quorum/steps/cp-a-firewall.sha256"];
+      for (const file of files) host.write(file, "");
+      host.program("nft", "");
+      for (const firewall of [true, false]) {
+        const own = contextOf(settings({ network: { ...settings().network, firewall } }));
+        host.run(prepareScript(own, own.plan.first));
+        expect(files.map((file) => host.has(file))).toEqual([firewall, firewall]);
+      }
+    });
+
     it("enables IP forwarding", () => {
       host.write("proc/sys/net/ipv4/ip_forward", "0");
       host.run(prepareScript(one, only));

@@ -50,15 +50,16 @@ function closedPorts({ settings, plan }: StepContext): Record<"tcp" | "udp", num
 
 const acceptFrom = (device: string) => `iifname "${device}" accept`;
 
-function chain(hook: string, priority: number, rules: readonly string[]): string[] {
-  const type = `type filter hook ${hook} priority ${priority}; policy accept;`;
-  return [`chain ${hook} {`, indent(lines(type, ...["lo", "veth*"].map(acceptFrom), ...rules)), "}"];
+function chain(hook: string, rules: readonly string[]): string[] {
+  const type = `type filter hook ${hook} priority -10; policy accept;`;
+  return [`chain ${hook} {`, indent(lines(type, acceptFrom("veth*"), ...rules)), "}"];
 }
 
 /** With quorum's plugins, a pod reaches its own host through its link, and other hosts from its host's address. */
 function inputChain(context: StepContext): string[] {
   const { plugin, podSubnet } = context.settings.network;
-  return chain("input", -10, [
+  return chain("input", [
+    acceptFrom("lo"),
     "ct direction reply accept",
     "ip saddr @hosts accept",
     // Other plugins may use no NAT between hosts, and Calico and Cilium may have their own ranges.
@@ -73,12 +74,12 @@ function inputChain(context: StepContext): string[] {
 /** VRRP has no password. The second byte of its header is the router's ID, so other routers on the host are not affected. */
 const vrrpRule = (routerId: number) => `ip protocol 112 @th,8,8 ${routerId} drop`;
 
-/** A host would forward a neighbour's packets to pods, past the tunnel. The chain runs before NAT, so exposed ports stay open. */
+/** A host would forward a neighbour's packets to pods, past the tunnel. The address before NAT counts, so exposed ports stay open. */
 function podChain({ plan }: StepContext): string[] {
   if (!plan.wireguard && !plan.overlay) return [];
   const { podSubnet, serviceSubnet } = plan.network;
-  return chain("prerouting", -150, [
+  return chain("forward", [
     acceptFrom(plan.wireguard ? wireguard.device : "flannel.1"),
-    `ip daddr { ${podSubnet}, ${serviceSubnet} } drop`,
+    `ct direction original ct original ip daddr { ${podSubnet}, ${serviceSubnet} } drop`,
   ]);
 }

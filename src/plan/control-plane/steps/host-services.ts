@@ -71,8 +71,9 @@ export function watchUnitLines(unit: string, description: string, script: string
     "Before=containerd.service kubelet.service",
     "StartLimitIntervalSec=0",
     "[Service]",
-    `ExecStartPre=${script}`,
-    `ExecStart=${script} watch`,
+    // SELinux does not let systemd itself execute a file in /etc.
+    `ExecStartPre=/bin/sh ${script}`,
+    `ExecStart=/bin/sh ${script} watch`,
     "Restart=always",
     "RestartSec=2",
     "[Install]",
