@@ -1,4 +1,4 @@
-# shellcheck shell=dash
+# shellcheck shell=dash disable=SC2170
 ## The kubelet delays a shutdown with a lock of logind, before any service stops. If logind allows less time than the kubelet needs when
 ## that starts, it may take no lock at all.
 delays() {

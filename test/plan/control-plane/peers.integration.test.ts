@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { syncPeers } from "../../../src/cli/control-plane/sync-peers.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { planControlPlane } from "../../../src/plan/control-plane/index.ts";
-import { leavingHosts } from "../../../src/plan/control-plane/operations/index.ts";
+import { leavingHosts, resizeBefore } from "../../../src/plan/control-plane/operations/index.ts";
 import { resetScript } from "../../../src/plan/control-plane/operations/leave-scripts.ts";
 import { statusOfPlan } from "../../../src/plan/control-plane/plan-change.ts";
 import { removeFirewall } from "../../../src/plan/control-plane/steps/index.ts";
@@ -152,6 +152,19 @@ describe.skipIf(!hasNamespaces)("hosts behind a router", () => {
     const root = temporaryDirectory();
     const operation = { workspace: { root, stateDir: root }, controlPlane: swapped.settings, log: expect.unreachable };
     hosts.up(before);
+    hosts.run(
+      2,
+      `${process.execPath} -e 'net.createServer().listen(10250)' >/dev/null 2>&1 &\n${waitFor("ss -ltn | grep 10250")}`,
+    );
+    const [, check] = resizeBefore({
+      ...replaced,
+      found: statusOfPlan(before.plan, []),
+      dead: [],
+      abandoned: [],
+    }).steps;
+    expect(() => hosts.run(check?.host === "a" ? 1 : 3, check?.script ?? "")).toThrow(
+      "a kubelet still runs at 192.0.2.2",
+    );
     hosts.up(replaced);
     hosts.startPod(3);
     expect([reaches(2, 1), reaches(3, 1), tunnels(1)]).toEqual([false, true, "10.244.3.0/24"]);

@@ -130,7 +130,7 @@ export interface KubeadmSettings extends HardeningSettings {
     readonly firewall?: boolean | undefined;
   };
   /** The firewall never closes the port of SSH. */
-  readonly ssh?: { readonly port?: number };
+  readonly ssh?: object & { readonly port?: number };
   /** Whether the firewall also closes the ports of MetalLB. @default false */
   readonly hasMetallb?: boolean | undefined;
   /** Whether hosts delay a shutdown until their pods have ended. @default false */

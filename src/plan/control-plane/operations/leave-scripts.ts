@@ -142,6 +142,15 @@ export function resetMovedScript(plan: ControlPlanePlan, host: LeavingHost, node
   );
 }
 
+/** On the first host: rejects a new address while a kubelet runs at the old one, whose firewall hides it from a new machine. */
+export function oldAddressScript({ name, address }: LeavingHost, nodes: readonly LiveNode[]): string {
+  const [previous = ""] = nodes.find((node) => node.name === name)?.addresses ?? [];
+  return lines(
+    prelude,
+    `! timeout 3 bash -c ': </dev/tcp/${previous}/10250' 2>/dev/null || fail "quorum:controlPlane.hosts.${name}.address is ${address}, but a kubelet still runs at ${previous}; turn that machine off, or set the address back"`,
+  );
+}
+
 /** On a host that stays as a worker, after its etcd members were removed: deletes what a worker must not have. */
 export function becomeWorkerScript(host: LeavingHost): string {
   return lines(

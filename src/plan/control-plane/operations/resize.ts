@@ -76,6 +76,16 @@ export function resizeBefore(input: ResizeInput): Operation {
     ...lost.flatMap((host) => lostSteps(input, host, count)),
     // The node is deleted last: by its address, an interrupted run finds the host.
     ...moved.flatMap((host) => [
+      ...(plan.firewall
+        ? [
+            hostStep(
+              plan.first,
+              `checks that ${host.name} has left its old address`,
+              scripts.oldAddressScript(host, found.nodes),
+              unchanged(count.now),
+            ),
+          ]
+        : []),
       {
         host: host.name,
         what: `resets Kubernetes, to join at ${host.address}; volumes in /var/lib/quorum are kept`,
