@@ -23,7 +23,7 @@ const behindRouter = (address: string) => `ip -4 route get ${address} 2>/dev/nul
 
 const hasPodNetwork = `[ -e ${cniFile} ] && [ -e /etc/kubernetes/kubelet.conf ]`;
 
-/** Lines that reject a change of the plugin. Replacing `routed` or `flannel` with one's own, or the reverse, is left to the user. */
+/** Lines that reject a change of the plugin. A change between `none` and `routed` or `flannel` is left to the user. */
 export function pluginCheckLines({ settings }: StepContext, { role }: PlannedHost): string[] {
   const { plugin } = settings.network;
   if (role === "etcd") return [];
