@@ -11,6 +11,7 @@ import { chooseSecrets } from "./secrets/checkout-secrets.ts";
 import { keepRunningSecrets, withNewSecrets, withPullPasswords } from "./secrets/kept-secrets.ts";
 import { reachCluster } from "./secrets/stack-store.ts";
 import * as steps from "./steps.ts";
+import { skipUnchangedHosts } from "./control-plane/unchanged-hosts.ts";
 
 /** Where a deployment gets its services, jobs and images. Hosts and all other sections always come from the stack file. */
 export type AppSource =
@@ -31,6 +32,8 @@ export interface DeployHooks extends Pick<UpOptions, "applied" | "ready" | "expe
   readonly fillsRegistry?: boolean;
   /** Whether the command has listed how the hosts differ from their plan. @default false */
   readonly listsHosts?: boolean;
+  /** Whether the command has worked on the hosts, which must then run their steps even if none has changed. @default false */
+  readonly needsHosts?: boolean;
   /** Opens the engine of `dev`, which replaces the stack's own, and records no release. */
   readonly openDevEngine?: ((run: Run) => Promise<Pick<Engine, "up">>) | undefined;
   /** The engine of a plain `pulumi up`, whose program is already running. That has fixed the stack's values, and prints its outputs. */
@@ -41,7 +44,7 @@ export interface DeployHooks extends Pick<UpOptions, "applied" | "ready" | "expe
 
 /** Deploys a stack. Every command that does so calls this function, so a step that is added here applies to all of them. */
 export function deployStack(run: Run, app: AppSource, hooks: DeployHooks = {}): Promise<Run> {
-  const { isStage, fillsRegistry, listsHosts, openDevEngine, pulumiUp, afterApply, ...upOptions } = hooks;
+  const { isStage, fillsRegistry, listsHosts, needsHosts, openDevEngine, pulumiUp, afterApply, ...upOptions } = hooks;
   const isDev = openDevEngine !== undefined;
   const isCommand = pulumiUp === undefined;
   const isLast = isStage !== true;
@@ -56,6 +59,7 @@ export function deployStack(run: Run, app: AppSource, hooks: DeployHooks = {}): 
     isCommand && (app.from === "checkout" || app.from === "images") && ((current: Run) => chooseSecrets(current)),
     // Images that already run need no signature, and their registry may have been on the host that is lost.
     app.from !== "running" && steps.verifySignatures,
+    isCommand && upOptions.expectsNoChange !== true && needsHosts !== true && skipUnchangedHosts,
     isCommand && upOptions.expectsNoChange !== true && steps.checkHosts,
     listsHosts !== true && steps.printHostDifferences,
     (current: Run) => steps.apply(current, upOptions, { openDevEngine, pulumiUp }),

@@ -11,7 +11,7 @@ import {
   readEngineRecord,
   unmarkPulumiStack,
 } from "../engine/inventory/engine-record.ts";
-import { kubeconfigFile } from "../engine/kubernetes/cluster-access.ts";
+import { ownKubeconfig } from "../engine/kubernetes/cluster-access.ts";
 import { type Kubectl, KubectlError, NoResponseError } from "../engine/kubernetes/kubectl.ts";
 import type { PulumiEngine } from "../engine/pulumi-cli/pulumi-engine.ts";
 import { programFile } from "../engine/stack-file/entry-point.ts";
@@ -54,7 +54,7 @@ async function chooseFor(run: Run): Promise<StackEngine> {
 }
 
 /** The run itself may repair the cluster, or else reports why it cannot be read. */
-function ignoreOutage(error: unknown): undefined {
+export function ignoreOutage(error: unknown): undefined {
   const reasons = [error, (error as Error).cause];
   if (!reasons.some((reason) => reason instanceof KubectlError || reason instanceof NoResponseError)) throw error;
 }
@@ -65,7 +65,8 @@ function claimFor({ stack, options }: Run): Parameters<typeof readEngineRecord>[
 
 /** Whether the stack's own hosts are not a cluster yet, or this checkout has not read their kubeconfig. */
 export function lacksKubeconfig({ stack }: Run): boolean {
-  return stack.config().controlPlane.mode === "kubeadm" && !existsSync(kubeconfigFile(workspace, stack.name));
+  const { controlPlane, owner } = stack.config();
+  return controlPlane.mode === "kubeadm" && !existsSync(ownKubeconfig(workspace, stack.name, owner));
 }
 
 /** @returns undefined without a kubeconfig */
@@ -186,6 +187,7 @@ export async function openSession(run: Run, secrets: "required" | "available" = 
     awaitMigrations: (kubectl) => awaitEarlierMigrations(run, kubectl),
     services: serviceNamespaces(config),
     visitors: visitorRequests(config),
+    offNodes: run.offNodes,
     hidesSecrets: run.hidesSecrets,
     existing: options.existing,
     targets: options.targets ?? [],

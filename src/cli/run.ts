@@ -14,6 +14,7 @@ import { refuseAmbiguous, refuseOtherSelection } from "./options/choose-stack.ts
 import type { StackEngine } from "./open-engine.ts";
 import type { Checkout, Release } from "./releases/release.ts";
 import type { StoreChanges } from "./secrets/save-secrets.ts";
+import type { OffNodes } from "../engine/kubernetes/off-nodes.ts";
 
 /** One run of a command: what its steps get. */
 export interface Run {
@@ -24,6 +25,8 @@ export interface Run {
   readonly engine?: StackEngine;
   /** Set by `checkHosts`, unless the stack uses an existing cluster. */
   readonly hosts?: HostCheck;
+  /** Set by `skipUnchangedHosts`, if the run goes on without the hosts. */
+  readonly offNodes?: OffNodes;
   /** Set if the app is that of a release instead of the checkout's: what the new release records. */
   readonly restores?: Pick<Release, "commit" | "checkout" | "config" | "app" | "rollbackTo">;
   /** Set by `checkCheckout`, in a Git repository, with the deployed release that it was compared with. */

@@ -27,6 +27,7 @@ import { savingSecrets } from "./secrets/save-secrets.ts";
 import { exporterImages } from "../plan/catalog/index.ts";
 import { withoutKeys } from "../plan/util/index.ts";
 import { isConcise, isTerminal } from "../system/progress.ts";
+import { recordHostSteps } from "./control-plane/unchanged-hosts.ts";
 
 /*
  * The steps of a deployment. deploy-stack.ts has their order.
@@ -86,6 +87,7 @@ export async function verifySignatures({ stack, log }: Run): Promise<void> {
 
 /** Compares the hosts with their plan. @throws with each host that denies the login, or each difference that blocks `up` */
 export async function checkHosts(run: Run): Promise<Run> {
+  if (run.offNodes !== undefined) return run;
   // The Pulumi CLI has secrets that are not known here, and reports failed SSH logins itself.
   const isDirect = await usesDirectEngine(run);
   const { controlPlane } = run.stack.config({ secrets: isDirect ? "required" : "available" });
@@ -116,17 +118,23 @@ export async function apply(
 ): Promise<Run> {
   const engine =
     pulumiUp ?? (await (openDevEngine?.(run) ?? openEngine(run, dataLossPrompt("up", run.options, run.log))));
+  const isDirect = pulumiUp === undefined && run.engine?.engine !== "cli";
   const up = (record?: UpOptions["onRollout"]) =>
     savingSecrets(run, record, (onRollout) =>
       engine.up({
         mirrorImages: async () => (await import("./images/mirror-images.ts")).mirrorImages(run),
         beforeHostSteps: async () => run.hosts?.beforeSteps(),
-        onRollout,
+        onRollout: async (rollout) => {
+          await onRollout?.(rollout);
+          // The direct engine has run all host steps by now, so a rollout that fails can be rolled back without them.
+          if (isDirect && run.hosts !== undefined) await recordHostSteps(run);
+        },
         ...options,
       }),
     );
   const deploy = () => (openDevEngine === undefined ? reportingKilledPods(run, () => recordRelease(run, up)) : up());
   const { outputs, summary } = await withJobLogs(run, migrationsOf(run.stack.config()), deploy);
+  if (!isDirect) await recordHostSteps(run);
   return { ...run, outputs, summary };
 }
 

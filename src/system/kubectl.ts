@@ -8,6 +8,7 @@ import { fromHome } from "../config/home-path.ts";
 import { endOf, type ProcessResult, runProcess } from "./process.ts";
 import { ReadProxy } from "./read-proxy.ts";
 import { maskSecrets } from "./secret-values.ts";
+import { answeringServerFlags } from "./api-address.ts";
 
 /** Selects the cluster. One of the two is always set, so the current context is never used by accident. */
 export interface KubectlTarget {
@@ -76,6 +77,7 @@ export class KubectlClient {
   readonly #settings: KubectlSettings;
   readonly #proxy = new ReadProxy((args) => this.start(args));
   #hasResponded = false;
+  #serverFlags: readonly string[] = [];
 
   constructor(settings: KubectlSettings) {
     this.#settings = settings;
@@ -85,6 +87,7 @@ export class KubectlClient {
   async call(args: readonly string[], call: KubectlCall = {}): Promise<string> {
     const [verb, flag, path] = args;
     if (verb === "get" && flag === "--raw" && path !== undefined && args.length === 3) {
+      await this.#chooseServer();
       const body = await this.#proxy.read(path, call.timeoutSeconds ?? this.#settings.timeoutSeconds ?? 30);
       if (body !== undefined) {
         this.#hasResponded = true;
@@ -136,15 +139,17 @@ export class KubectlClient {
     const { timeoutSeconds = this.#settings.timeoutSeconds, idempotent = isRetried(args) } = call;
     // What follows `--` is the command of a container.
     const end = args.includes("--") ? args.indexOf("--") : args.length;
-    const argv = this.#withCluster(args.toSpliced(end, 0, `--request-timeout=${timeoutSeconds ?? 30}s`));
+    const argv = args.toSpliced(end, 0, `--request-timeout=${timeoutSeconds ?? 30}s`);
+    await this.#chooseServer();
     const ends = performance.now() + (timeoutSeconds ?? outageSeconds) * 1000;
     for (let attempt = 1; ; attempt++) {
-      const result = await runProcess(this.#settings.path, argv, call);
+      const result = await runProcess(this.#settings.path, this.#withCluster(argv), call);
       const message = result.code === 0 ? "" : aboutApiServer(errorLines(result.stderr));
       if (!noConnection.test(message) && !transient.test(message)) {
         this.#hasResponded = true;
         return result;
       }
+      await this.#chooseServer(true);
       const mayRecover = this.#hasResponded || (transient.test(message) && attempt < firstAttempts);
       if (!idempotent || !mayRecover || performance.now() > ends) return result;
       await sleep(1000);
@@ -157,12 +162,20 @@ export class KubectlClient {
     return unreachable(aboutApiServer(lines), this.#settings) ?? new KubectlError(lines);
   }
 
+  /** Only the clusters that quorum has created are selected without a context. */
+  async #chooseServer(isStale = false): Promise<void> {
+    const { kubeconfig, context } = this.#settings.access;
+    if (kubeconfig !== undefined && context === undefined)
+      this.#serverFlags = await answeringServerFlags(fromHome(kubeconfig), isStale);
+  }
+
   #withCluster(args: readonly string[]): string[] {
     const { access, cacheDir } = this.#settings;
     return [
       ...(access.kubeconfig === undefined ? [] : ["--kubeconfig", fromHome(access.kubeconfig)]),
       ...(access.context === undefined ? [] : ["--context", access.context]),
       ...(cacheDir === undefined ? [] : ["--cache-dir", cacheDir]),
+      ...(args[0] === "config" ? [] : this.#serverFlags),
       ...args,
     ];
   }

@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { inventoryIdentity, systemNamespace } from "../../engine/inventory/inventory.ts";
+import { systemNamespace } from "../../engine/inventory/inventory.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
 import { groupOf, identityOf, isClusterScoped, keyOf, type KubeObject } from "../../engine/runtime/objects.ts";
@@ -12,6 +12,8 @@ import { openOwnStack } from "../open-cluster.ts";
 import { openSession } from "../open-engine.ts";
 import { readVerb } from "../options/verbs.ts";
 import { createRun, type Run } from "../run.ts";
+import { ciAccountName } from "../../engine/kubernetes/ci-kubeconfig.ts";
+import { reachCluster } from "../secrets/stack-store.ts";
 
 const accountLabel = "quorum.dev/ci-account";
 const accountKinds = [
@@ -32,14 +34,11 @@ export async function credentials(argv: string[]): Promise<number> {
     throw new Error(`--out is missing; name the file for the kubeconfig, such as --out .quorum/${purpose}.kubeconfig`);
   const run = createRun(options);
   const stack = run.stack.name;
-  if (run.stack.config().controlPlane.mode === "kubeadm")
-    throw new Error(
-      `stack ${stack} has its own hosts, which it reaches with their SSH key and not with a kubeconfig; move the app to a second stack with controlPlane.mode existing, and create credentials for that`,
-    );
-  const { config, kubectl } = await openOwnStack(run.stack);
   const undeployed = `stack ${stack} is not deployed yet; run npx quorum up --stack ${stack} once with your own account`;
+  if (!(await reachCluster(run))) throw new Error(undeployed);
+  const { config, kubectl } = await openOwnStack(run.stack);
   if (config.owner === undefined) throw new Error(undeployed);
-  const name = inventoryIdentity(`${stack}--${config.owner}`).name.replace("quorum-inventory-", `quorum-${purpose}-`);
+  const name = ciAccountName(purpose, stack, config.owner);
   const labels = { [accountLabel]: labelValueOf(name) };
   const existing = await kubectl.listByLabel(accountKinds, `${accountLabel}=${labels[accountLabel]}`);
   if (out === undefined) {

@@ -10,6 +10,7 @@ import { previewCheckout } from "../releases/check-checkout.ts";
 import { createRun, type Run, runSteps } from "../run.ts";
 import { chooseSecrets } from "../secrets/checkout-secrets.ts";
 import { printEngine } from "../steps.ts";
+import { skipUnchangedHosts } from "../control-plane/unchanged-hosts.ts";
 
 /** `npx quorum preview`: shows what `up` would change. With --json, standard output contains only one JSON document. */
 export async function preview(argv: string[]): Promise<number> {
@@ -19,7 +20,7 @@ export async function preview(argv: string[]): Promise<number> {
   const log = options.json ? printToStderr : printLine;
   using _progress = showProgress(options);
   const run = await resolveApp(createRun(options, log, log), appOf(options));
-  await runSteps(run, [previewPins, previewCheckout, printEngine, previewSecrets, printChanges]);
+  await runSteps(run, [previewPins, previewCheckout, printEngine, previewSecrets, skipUnchangedHosts, printChanges]);
   return 0;
 }
 
@@ -28,7 +29,7 @@ const previewSecrets = (run: Run): Promise<Run> => chooseSecrets(run, { mayHide:
 async function printChanges(run: Run): Promise<void> {
   const engine = await openEngine(run);
   const [cluster, document] = await Promise.all([
-    queryStack(run.stack),
+    run.offNodes === undefined ? queryStack(run.stack) : undefined,
     engine.preview(run.options.json, run.options["expect-no-changes"]),
   ]);
   if (document !== undefined)

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
 import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
@@ -7,7 +8,10 @@ import { lines, shellQuote } from "../../plan/util/index.ts";
 import { writePrivate } from "../../system/files.ts";
 import { addressOf, type OperationSettings, runOn } from "./run-operation.ts";
 
-/** Copies the kubeconfig from a stack's first host, if that has one. A new clone has none, and operations change its certificates. */
+/**
+ * Copies the kubeconfig from a stack's first host, if that has one, as operations change its certificates. A new clone, which has none, also
+ * asks the other control-plane hosts.
+ */
 export async function fetchKubeconfig(controlPlane: OperationSettings["controlPlane"], stack: string): Promise<void> {
   const plan = planControlPlane(controlPlane);
   // With a wrong address, that of another cluster must not replace the stack's.
@@ -16,11 +20,16 @@ export async function fetchKubeconfig(controlPlane: OperationSettings["controlPl
     `cat ${adminKubeconfig}`,
   );
   using ssh = new Ssh(workspace);
-  try {
-    const { code, stdout } = await runOn(ssh, addressOf(controlPlane, plan.first.name), script);
-    if (code === 0 && stdout.includes("clusters")) writePrivate(kubeconfigFile(workspace, stack), stdout);
-  } catch (error) {
-    // The command reports it when it needs the host.
-    if (!(error instanceof HostUnreachable)) throw error;
+  const file = kubeconfigFile(workspace, stack);
+  const others = plan.hosts.filter(({ name, role }) => role === "control-plane" && name !== plan.first.name);
+  for (const { name } of [plan.first, ...others]) {
+    try {
+      const { code, stdout } = await runOn(ssh, addressOf(controlPlane, name), script);
+      if (code === 0 && stdout.includes("clusters")) writePrivate(file, stdout);
+    } catch (error) {
+      // The command reports it when it needs the host.
+      if (!(error instanceof HostUnreachable)) throw error;
+    }
+    if (existsSync(file)) return;
   }
 }

@@ -44,7 +44,7 @@ export async function deployRunningApp(context: OperationContext, hooks?: Deploy
       );
     await pause(1000);
   }
-  await deployStack(context, { from: "running" }, hooks).catch((error: unknown) => {
+  await deployStack(context, { from: "running" }, { ...hooks, needsHosts: true }).catch((error: unknown) => {
     // The messages of host steps recommend `up`.
     if (error instanceof Error && !(error instanceof Interrupted))
       error.message += "\nto finish, run this command again; up would also deploy the app of this checkout";

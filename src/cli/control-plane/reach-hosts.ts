@@ -2,6 +2,8 @@ import { type Problem, problemAt, refuse } from "../../plan/util/index.ts";
 import { SshLoginError, Ssh } from "../../engine/hosts/ssh.ts";
 import { addressOf, type OperationSettings } from "./run-operation.ts";
 
+type Hosts = Pick<OperationSettings, "workspace" | "controlPlane">;
+
 const marker = "quorum-reached";
 
 /**
@@ -10,10 +12,12 @@ const marker = "quorum-reached";
  *
  * @throws InputError with each unreachable host, by its key, with the reason and the fix
  */
-export async function refuseUnreachableHosts({
-  workspace,
-  controlPlane,
-}: Pick<OperationSettings, "workspace" | "controlPlane">): Promise<void> {
+export async function refuseUnreachableHosts(settings: Hosts): Promise<void> {
+  refuse("the control plane", await loginProblems(settings));
+}
+
+/** A problem for each host that does not accept the login. */
+export async function loginProblems({ workspace, controlPlane }: Hosts): Promise<Problem[]> {
   using ssh = new Ssh(workspace);
   const found = await Promise.all(
     Object.keys(controlPlane.hosts).map(async (name): Promise<Problem[]> => {
@@ -34,5 +38,5 @@ export async function refuseUnreachableHosts({
       }
     }),
   );
-  refuse("the control plane", found.flat());
+  return found.flat();
 }

@@ -23,6 +23,7 @@ import type { Run } from "../run.ts";
 import { chooseSecrets } from "../secrets/checkout-secrets.ts";
 import { jobLabel } from "../../plan/jobs/index.ts";
 import { longestRunSeconds } from "./follow-run.ts";
+import { skipUnchangedHosts } from "../control-plane/unchanged-hosts.ts";
 
 /**
  * Deploys a failed one-off job alone, if the stack file now has other settings for it, which runs it again. Its images stay.
@@ -123,7 +124,8 @@ async function planSettings(run: Run): Promise<ChangePlan | string> {
 /** The direct engine runs the pending steps on hosts even if it deploys only some objects. */
 async function refuseHostSteps(run: Run, name: string): Promise<void> {
   if (run.stack.config().controlPlane.mode !== "kubeadm" || (await engineOf(run)).engine !== "direct") return;
-  const { steps } = await evaluate(await openSession(await chooseSecrets({ ...run, log: () => undefined })), "preview");
+  const silent = await skipUnchangedHosts(await chooseSecrets({ ...run, log: () => undefined }));
+  const { steps } = await evaluate(await openSession(silent), "preview");
   if (steps.some(({ action }) => action !== "same"))
     throw new Error(
       `the settings of job ${name} have changed, but the hosts differ from the stack file too, or are unreachable; deploy both with npx quorum up, which runs the job again`,

@@ -24,6 +24,7 @@ import { reportTask, verboseOnly } from "../../system/progress.ts";
 import type { VisitorRequest } from "../diagnosis/visitor-requests.ts";
 import { AnswerWatch } from "../rollout/answers.ts";
 import { reportUnready, runsPods } from "../rollout/workload-tasks.ts";
+import type { OffNodes } from "../kubernetes/off-nodes.ts";
 
 export interface ApplySettings extends WatchSettings {
   readonly lease: Lease;
@@ -35,6 +36,7 @@ export interface ApplySettings extends WatchSettings {
   readonly log: (line: string) => void;
   /** @default no pod is asked */
   readonly visitors?: readonly VisitorRequest[] | undefined;
+  readonly offNodes?: OffNodes | undefined;
 }
 
 /** An earlier `down` or another user may still be deleting objects that the program has again. */

@@ -63,7 +63,7 @@ async function applyObjects(
   created: unknown,
   { kubectl, lease, home }: { readonly kubectl: Kubectl; readonly lease: Lease; readonly home: StackHome },
 ): Promise<Counts> {
-  const { log, timeoutSeconds, hasTimeout, services, targets = [], confirm, recent, applied } = session;
+  const { log, timeoutSeconds, hasTimeout, services, offNodes, targets = [], confirm, recent, applied } = session;
   const earlier = (await session.awaitMigrations?.(kubectl)) ?? [];
   const counts =
     earlier.length === 0 && recent !== undefined && (await recent.isFresh(kubectl, inventoryIdentity(home.name)));
@@ -82,6 +82,7 @@ async function applyObjects(
       timeoutSeconds,
       hasTimeout,
       services,
+      offNodes,
       visitors: session.visitors,
       applied: applied && (() => applied(outputs)),
       log,
@@ -104,6 +105,7 @@ async function applyObjects(
       timeoutSeconds,
       hasTimeout,
       services,
+      offNodes,
       assertLease,
       jobs,
       before: new Map(),

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { Workspace } from "../../system/files.ts";
 import { timed } from "../../system/phases.ts";
@@ -9,6 +9,7 @@ import { readStampsScript, runStepScript, stepMarkers, type StepScript, voidHash
 import { type Registration, unknown, hasUnknown } from "../runtime/registration.ts";
 import { type HostAddress, HostUnreachable, type Ssh } from "./ssh.ts";
 import { reportTask, verboseOnly } from "../../system/progress.ts";
+import { kubeconfigStep } from "../../plan/control-plane/steps/index.ts";
 
 export interface HostStepSettings {
   readonly workspace: Workspace;
@@ -32,6 +33,10 @@ interface Stamp {
 }
 
 const progressMilliseconds = 3000;
+
+/** Whether a step belongs to the stack's control plane, and not to the user's own code. */
+export const isControlPlaneStep = ({ urn, name }: Registration): boolean =>
+  urn.includes("quorum:control-plane:ControlPlane$") && name.startsWith("control-plane-");
 
 /** Implements `command:remote:Command` resources: runs a script on a host unless the host has recorded the same one. */
 export class HostStepProvider {
@@ -59,6 +64,12 @@ export class HostStepProvider {
     if (this.#settings.purpose !== "up") return this.#pendingOutcome(resource, address.host, stamp);
     const stdout = await this.#run(resource, address, script);
     return this.#outcome(resource, address.host, stamp === undefined ? "new" : "changed", stdout);
+  }
+
+  /** Takes a step of the control plane as done, without asking its host. Of their outputs, the stack uses only the kubeconfig. */
+  skip(resource: Registration, kubeconfig: string): Outcome {
+    const stdout = resource.name === `control-plane-${kubeconfigStep}` ? readFileSync(kubeconfig, "utf8") : "";
+    return this.#outcome(resource, hostOf(resource), "same", stdout);
   }
 
   #outcome(resource: Registration, host: string, action: HostStepResult["action"], stdout: string): Outcome {

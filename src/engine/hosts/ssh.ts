@@ -165,6 +165,13 @@ function explainFailure(address: HostAddress, result: ProcessResult, directory: 
       fix: `if the machine was re-created, run: ssh-keygen -R "${knownAs(host, port)}" -f ${join(directory, "known_hosts")}`,
     };
   }
+  // Cloud images accept root's key, but only to print this sentence.
+  const [, other] = /Please log ?in as the user \\?"([\w.-]+)/i.exec(result.stdout + result.stderr) ?? [];
+  if (other !== undefined)
+    return {
+      rule: `${where}: its image only lets another user log in`,
+      fix: `set quorum:controlPlane.ssh.user to ${other === "NONE" ? "the user that your provider names" : other}`,
+    };
   if (/permission denied/i.test(result.stderr))
     return { rule: `${where}: ${reason}`, fix: "set quorum:controlPlane.ssh to a user and key that the host accepts" };
   if (/sudo/.test(result.stderr))

@@ -126,7 +126,8 @@ function condition(object: KubeObject, type: string, reason: string): Readiness 
   return no(found?.message === undefined || found.message === "" ? reason : `${reason} (${found.message})`);
 }
 
-function observed(object: KubeObject): boolean {
+/** Whether the status of a workload is that of its present specification. */
+export function observed(object: KubeObject): boolean {
   return (statusOf(object).observedGeneration ?? 0) >= Number(object.metadata["generation"] ?? 0);
 }
 

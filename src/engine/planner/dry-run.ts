@@ -5,6 +5,7 @@ import { readRefusals, type Refusal } from "../kubernetes/rejections.ts";
 import { diffObjects } from "../runtime/object-diff.ts";
 import { identityOf, isClusterScoped, keyOf, type KubeObject } from "../runtime/objects.ts";
 import { hasUnknown } from "../runtime/registration.ts";
+import { applyLocally } from "./local-apply.ts";
 
 /** An object of the program, as the API server is asked about it. */
 export interface DryRunObject {
@@ -36,6 +37,13 @@ export async function tryChanges(
   } catch (error) {
     if (!(error instanceof KubectlError)) throw error;
     const refusals = readRefusals(error, tried);
+    // The only pod of a webhook may be on a node that is off, which must not hold up the changes of other objects.
+    if (error.lines.some((line) => line.includes("failed calling webhook")) && objects.some(isUnchangedCustom))
+      return tryChanges(
+        kubectl,
+        objects.filter((object) => !isUnchangedCustom(object)),
+        namespaces,
+      );
     if (refusals.length === 0 && creatable.length === 0) throw error;
     // A new object may fail because another new one (a webhook, a quota) is missing, which is no reason to stop.
     const others =
@@ -101,6 +109,10 @@ async function tryHandOver(
 }
 
 const ownGroup = /^(v1|apps\/|batch\/|policy\/|autoscaling\/|[\w.]+\.k8s\.io\/)/;
+
+/** Whether an object is a custom resource that stays as it is, as far as that is known without the API server. */
+const isUnchangedCustom = ({ live, dryRun }: DryRunObject): boolean =>
+  live !== undefined && !ownGroup.test(live.apiVersion) && diffObjects(live, applyLocally(live, dryRun)).length === 0;
 
 /** New objects are only validated, and only if they could be created immediately: their namespace and kind must already exist. */
 function canTryCreation({ object, live }: DryRunObject, namespaces: ReadonlySet<string>): boolean {

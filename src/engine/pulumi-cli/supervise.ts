@@ -99,7 +99,7 @@ function refuseFailure(lines: readonly (string | undefined)[]): void {
  * @returns what has failed; undefined if all are ready
  */
 async function checkWorkloads(
-  { timeoutSeconds, services, log }: Session,
+  { timeoutSeconds, services, offNodes, log }: Session,
   kubectl: Kubectl,
   objects: readonly ObjectIdentity[],
   failure: string | undefined,
@@ -115,6 +115,7 @@ async function checkWorkloads(
       log,
       timeoutSeconds,
       services,
+      offNodes,
       restore,
       others: objects,
       ...earlier,

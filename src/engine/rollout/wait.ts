@@ -24,6 +24,7 @@ import { servingKinds } from "../kubernetes/live-fields.ts";
 import { isTaskRunning, isTerminal, verboseOnly } from "../../system/progress.ts";
 import type { AnswerWatch } from "./answers.ts";
 import { reportReady, reportUnready } from "./workload-tasks.ts";
+import type { OffNodes } from "../kubernetes/off-nodes.ts";
 
 export interface WaitSettings extends WatchSettings {
   readonly log: (line: string) => void;
@@ -40,6 +41,8 @@ export interface WaitSettings extends WatchSettings {
   readonly others?: readonly ObjectIdentity[];
   /** @default a ready pod need not answer */
   readonly answers?: AnswerWatch | undefined;
+  /** @default the pods of all nodes are waited for */
+  readonly offNodes?: OffNodes | undefined;
 }
 
 /** Objects that do not become ready; `message` has the reason for each. */
@@ -97,13 +100,14 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
         failures.map(({ failure }) => failure).join("\n"),
         failures.map(({ object }) => object),
       );
-    const unready = [
-      ...erring,
-      ...pendingOf(
-        live.filter((object) => !erring.some((each) => each.object === object)),
-        context,
-      ),
-    ];
+    const lacking = pendingOf(
+      live.filter((object) => !erring.some((each) => each.object === object)),
+      context,
+    );
+    const candidates = lacking.map(({ object }) => object);
+    const stranded = (await settings.offNodes?.stranded(kubectl, candidates)) ?? [];
+    for (const object of stranded) reportUnready(object, "stopped", "a host is off");
+    const unready = [...erring, ...lacking.filter(({ object }) => !stranded.includes(object))];
     const isUnready = new Set(unready.map(({ object }) => object));
     const ready = live.filter((object) => servingKinds.has(object.kind) && !isUnready.has(object));
     const pending = [...unready, ...(await restartedAmong(ready, readyAt, kubectl))];
@@ -115,7 +119,8 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
     if (absent.length > 0)
       throw new Error(`${absent.map(describe).join(", ")} was deleted in the meantime; run up again`);
     for (const object of live)
-      if (!pending.some((each) => each.object === object)) reportReady(object, diagnosisOf(object));
+      if (!stranded.includes(object) && !pending.some((each) => each.object === object))
+        reportReady(object, diagnosisOf(object));
     for (const { object, reason } of pending) reportUnready(object, "running", reason, diagnosisOf(object));
     if (pending.length === 0) {
       if (ready.length === workloads.length) return;

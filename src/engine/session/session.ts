@@ -7,11 +7,11 @@ import type { PulumiConfig } from "../stack-file/read-stack.ts";
 import type { ToolCluster } from "../../local/tool-clusters.ts";
 import type { ServiceNamespaces } from "../diagnosis/cause.ts";
 import type { Target } from "../targets.ts";
-import { kubeCache } from "../kubernetes/cluster-access.ts";
+import { kubeCache, kubeconfigFile } from "../kubernetes/cluster-access.ts";
 import { findCluster, withoutOtherClusters } from "./find-cluster.ts";
 import { withShortGracePeriod } from "../kubernetes/termination.ts";
 import type { StackClaim, ExistingChoice } from "../inventory/find-home.ts";
-import { HostStepProvider, type HostStepResult } from "../hosts/host-step.ts";
+import { HostStepProvider, type HostStepResult, isControlPlaneStep } from "../hosts/host-step.ts";
 import type { DockerProgram } from "../images/docker-build.ts";
 import { ImageProvider, type ImageResult, type PushedImage } from "../images/image.ts";
 import { type KubectlTarget, Kubectl, type KubectlSettings } from "../kubernetes/kubectl.ts";
@@ -29,6 +29,7 @@ import { planWaves, type Wave } from "../runtime/waves.ts";
 import type { Rollout } from "../engine.ts";
 import { reportTask } from "../../system/progress.ts";
 import { count } from "../../plan/util/index.ts";
+import type { OffNodes } from "../kubernetes/off-nodes.ts";
 
 /** Binaries on this machine, looked up on first use. */
 export interface Tools {
@@ -54,6 +55,8 @@ export interface Session {
   readonly loadsInto?: ToolCluster | undefined;
   /** The cluster's hosts are processes of this checkout. @default false */
   readonly ownHosts?: boolean;
+  /** Set if the steps of the control plane are known to be unchanged, and its hosts are skipped. @default all hosts are needed */
+  readonly offNodes?: OffNodes | undefined;
   /** Called at each `up` for each image that the stack builds, new or not. @default none */
   readonly pushed?: (image: PushedImage) => Promise<void>;
   /** Checks the objects before any is compared or changed; throws if they are not allowed. @default no check */
@@ -115,7 +118,10 @@ export async function evaluate(session: Session, purpose: "up" | "preview" | "do
   const steps = new HostStepProvider({ workspace, ssh, purpose, log });
   const providers: ResourceProviders = {
     image: async (resource) => (purpose === "down" ? images.unresolved(resource) : images.make(resource)),
-    hostStep: (resource) => steps.make(resource),
+    hostStep: async (resource) =>
+      session.offNodes !== undefined && isControlPlaneStep(resource)
+        ? steps.skip(resource, kubeconfigFile(workspace, config.stack))
+        : steps.make(resource),
   };
   const { resources, outputs } = await evaluateWith(
     // A stack that is being deleted needs no advice.

@@ -1,0 +1,104 @@
+import { list, mapOf } from "../../plan/util/index.ts";
+import { annotationsOf, podSpecOf, servingKinds, specOf, statusOf, trueCondition } from "./live-fields.ts";
+import { nodeVolumes } from "./local-volumes.ts";
+import { getPermitted, type KubectlCaller } from "./read-objects.ts";
+import { observed } from "./readiness.ts";
+import { selects } from "./workload-pods.ts";
+import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
+
+/** Finds the workloads that lack only pods of nodes that are off, for which a deployment would wait in vain. Names each of them once. */
+export class OffNodes {
+  readonly #nodes: readonly string[];
+  readonly #log: (line: string) => void;
+  readonly #named = new Set<string>();
+
+  /** @param nodes the names of the nodes that the cluster should have */
+  constructor(nodes: readonly string[], log: (line: string) => void) {
+    this.#nodes = nodes;
+    this.#log = log;
+  }
+
+  /** The nodes that are deleted, or whose kubelet has stopped reporting. */
+  async read(kubectl: KubectlCaller): Promise<string[]> {
+    const nodes = await getPermitted(kubectl, ["nodes"]);
+    const reporting = nodes?.filter((node) => conditionOf(node, "Ready") !== "Unknown");
+    return this.#nodes.filter((name) => reporting?.some(({ metadata }) => metadata.name === name) === false);
+  }
+
+  /** Those of these unready objects that are not to be waited for. */
+  async stranded(kubectl: KubectlCaller, unready: readonly KubeObject[]): Promise<KubeObject[]> {
+    const candidates = unready.filter(({ kind }) => servingKinds.has(kind) || kind === "APIService");
+    const off = candidates.length === 0 ? [] : await this.read(kubectl);
+    if (off.length === 0) return [];
+    const [all = [], volumes = []] = await Promise.all([
+      getPermitted(kubectl, ["pods", "-A"]),
+      getPermitted(kubectl, ["persistentvolumes"]),
+    ]);
+    const unavailable = nodeVolumes(volumes).filter(
+      ({ node, object }) => off.includes(node) && statusOf(object).phase === "Bound",
+    );
+    const isOff = (pod: KubeObject): boolean =>
+      off.includes(specOf(pod).nodeName ?? "") ||
+      unavailable.some(({ namespace, claim }) => namespace === pod.metadata.namespace && claimsOf(pod).includes(claim));
+    const pods = all.filter((pod) => !["Succeeded", "Failed"].includes(statusOf(pod).phase ?? ""));
+    const stranded = candidates.filter((object) => {
+      if (object.kind === "APIService") return pods.some((pod) => isOff(pod) && serves(pod, object));
+      const own = pods.filter((pod) => selects(object, pod));
+      // The other nodes may have no room for the replacement of an evicted pod.
+      const lacksRoom = (pod: KubeObject): boolean => conditionOf(pod, "PodScheduled") === "False" && own.some(isReady);
+      const missing = own.filter((pod) => isOff(pod) || lacksRoom(pod));
+      const others = own.filter((pod) => !missing.includes(pod));
+      return missing.length > 0 && observed(object) && isOtherwiseReady(object, missing, others);
+    });
+    for (const object of stranded)
+      this.#report(object, `lacks pods while ${list(off)} ${off.length === 1 ? "is" : "are"} off`);
+    return stranded;
+  }
+
+  #report(object: KubeObject, reason: string): void {
+    const name = describe(identityOf(object));
+    if (!this.#named.has(name)) this.#log(`warning: ${name} ${reason}, and is not waited for`);
+    this.#named.add(name);
+  }
+}
+
+/** Whether a workload's rollout has got as far as it can without the missing pods. */
+function isOtherwiseReady(
+  workload: KubeObject,
+  missing: readonly KubeObject[],
+  others: readonly KubeObject[],
+): boolean {
+  const { replicas: desired = 1, strategy } = specOf(workload);
+  const { replicas = 0, updatedReplicas = 0, availableReplicas = 0, desiredNumberScheduled = 0 } = statusOf(workload);
+  switch (workload.kind) {
+    case "StatefulSet":
+      return others.every(isReady) && others.length + missing.length >= desired;
+    case "DaemonSet": {
+      const generation = annotationsOf(workload)["deprecated.daemonset.template.generation"];
+      const isDone = (pod: KubeObject): boolean =>
+        isReady(pod) && pod.metadata.labels?.["pod-template-generation"] === generation;
+      return others.every(isDone) && others.length + missing.length >= desiredNumberScheduled;
+    }
+    default: {
+      // Its new pod is only created once the node has confirmed the end of the old one.
+      if (strategy?.type === "Recreate" && others.length === 0) return true;
+      const counted = missing.filter((pod) => pod.metadata.deletionTimestamp === undefined && !isReady(pod));
+      return updatedReplicas >= Math.max(desired, replicas) && availableReplicas + counted.length >= desired;
+    }
+  }
+}
+
+/** The server of an aggregated API, such as metrics-server, has the name of its Service. */
+function serves({ metadata }: KubeObject, apiService: KubeObject): boolean {
+  const { namespace, name } = mapOf(specOf(apiService)["service"]);
+  return metadata.namespace === namespace && metadata.name.startsWith(`${String(name)}-`);
+}
+
+const conditionOf = (object: KubeObject, wanted: string): string | undefined =>
+  statusOf(object).conditions?.find(({ type }) => type === wanted)?.status;
+
+const isReady = (pod: KubeObject): boolean =>
+  pod.metadata.deletionTimestamp === undefined && trueCondition(pod, "Ready") !== undefined;
+
+const claimsOf = (pod: KubeObject): string[] =>
+  (podSpecOf(pod).volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
