@@ -310,6 +310,7 @@ export const commands: Readonly<Record<string, Command>> = {
       "key",
       "dead",
       "volumes",
+      "allow-empty-volumes",
       "needed",
       "run",
       "member",

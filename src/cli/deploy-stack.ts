@@ -38,13 +38,25 @@ export interface DeployHooks extends Pick<UpOptions, "applied" | "ready" | "expe
   readonly openDevEngine?: ((run: Run) => Promise<Pick<Engine, "up">>) | undefined;
   /** The engine of a plain `pulumi up`, whose program is already running. That has fixed the stack's values, and prints its outputs. */
   readonly pulumiUp?: Pick<Engine, "up"> | undefined;
+  /** Runs once the hosts are checked, before the engine starts. */
+  readonly beforeApply?: (run: Run) => Promise<void>;
   /** Runs once the objects are ready. A failed verification must not leave such work undone. */
   readonly afterApply?: (run: Run) => Promise<void>;
 }
 
 /** Deploys a stack. Every command that does so calls this function, so a step that is added here applies to all of them. */
 export function deployStack(run: Run, app: AppSource, hooks: DeployHooks = {}): Promise<Run> {
-  const { isStage, fillsRegistry, listsHosts, needsHosts, openDevEngine, pulumiUp, afterApply, ...upOptions } = hooks;
+  const {
+    isStage,
+    fillsRegistry,
+    listsHosts,
+    needsHosts,
+    openDevEngine,
+    pulumiUp,
+    beforeApply,
+    afterApply,
+    ...upOptions
+  } = hooks;
   const isDev = openDevEngine !== undefined;
   const isCommand = pulumiUp === undefined;
   const isLast = isStage !== true;
@@ -62,6 +74,7 @@ export function deployStack(run: Run, app: AppSource, hooks: DeployHooks = {}): 
     isCommand && upOptions.expectsNoChange !== true && needsHosts !== true && skipUnchangedHosts,
     isCommand && upOptions.expectsNoChange !== true && steps.checkHosts,
     listsHosts !== true && steps.printHostDifferences,
+    beforeApply ?? false,
     (current: Run) => steps.apply(current, upOptions, { openDevEngine, pulumiUp }),
     afterApply ?? false,
     steps.printRemainingDifferences,

@@ -55,11 +55,18 @@ const kubeconfig = JSON.stringify({
   clusters: [{ name: "a", cluster: { server: "https://fake.invalid" } }],
 });
 
-/** Hosts behind the ssh of this test, on which every script succeeds. @returns the scripts that they have got */
-export async function fakeSsh(): Promise<string[]> {
+/**
+ * Hosts behind the ssh of this test, on which every script succeeds.
+ *
+ * @param respond answers instead, unless it returns undefined
+ * @returns the scripts that they have got
+ */
+export async function fakeSsh(respond?: (address: string, script: string) => Response | undefined): Promise<string[]> {
   const scripts: string[] = [];
-  await serveProgram("ssh", "*", (_, script) => {
+  await serveProgram("ssh", "*", (args, script) => {
     scripts.push(script);
+    const response = respond?.(args.at(-2) ?? "", script);
+    if (response !== undefined) return response;
     // A script first prints its marker, and a report ends with the name of its host.
     const [, marker = ""] = /^echo (quorum-[a-z]+)$/m.exec(script) ?? [];
     const [, host = ""] = /^ *echo "(host [a-z0-9-]+)"$/m.exec(script) ?? [];

@@ -59,6 +59,9 @@ const requestAnnotation = "quorum.dev/request";
 /** Name of a manual run. */
 export const uniqueName = (cronJob: string): string => boundedName(`${cronJob}-${Date.now().toString(36)}`, 63);
 
+/** A claim has one restore at a time, which a later run finds by this name. */
+export const restoreJobName = (claim: string): string => boundedName(`restore-${claim}`, 63);
+
 /** A Job that its CronJob owns counts towards that one's last successful time, and so towards its alerts. */
 export function ownedBy({ metadata }: KubeObject): { readonly ownerReferences: readonly object[] } {
   const owner = { apiVersion: "batch/v1", kind: "CronJob", name: metadata.name, uid: metadata["uid"] };

@@ -1,4 +1,4 @@
-import { boundedName, drillOf, untouchedExitCode, type VolumeBackupPlan } from "../../plan/platform/index.ts";
+import { drillOf, untouchedExitCode, type VolumeBackupPlan } from "../../plan/platform/index.ts";
 import { mayBeIncomplete } from "../../plan/workloads/index.ts";
 import { managedLabels } from "../../../components/platform/managed-labels.ts";
 import { specOf } from "../../engine/kubernetes/live-fields.ts";
@@ -22,7 +22,17 @@ import {
   waitUntilUnused,
   type WorkloadRun,
 } from "./stopped-workload.ts";
-import { requestOf, requestText, type RestoreReport, volumeJob, waitForVolumeJob } from "./volume-jobs.ts";
+import {
+  requestOf,
+  requestText,
+  restoreJobName,
+  type RestoreReport,
+  volumeJob,
+  waitForVolumeJob,
+} from "./volume-jobs.ts";
+import { isForbidden } from "../../engine/kubernetes/kubectl.ts";
+import type { NodeVolume } from "../../engine/kubernetes/local-volumes.ts";
+import { boundClaim, forgetVolume, isGivenUp, readNodeVolumes, replaceClaim } from "./lost-claims.ts";
 
 export interface RestoreRequest {
   readonly snapshot: string;
@@ -48,10 +58,9 @@ export async function restoreVolumes(run: BackupRun, request: RestoreRequest): P
       `${first.service}/${first.volume} has ${backups.length} claims, but --snapshot and --into apply to a single one; specify it, for example ${nameOf(first)}`,
     );
   }
-  const own = { kind: first.ordinal === undefined ? "deployment" : "statefulset", name: first.service } as const;
-  const using = request.into === undefined ? (first.mountedBy ?? [own]) : [];
-  const workloads = await Promise.all(using.map(({ kind, name }) => findWorkload(context(run), kind, name)));
-  for (const line of await describe(run, request, workloads)) printLine(line);
+  const workloads = request.into === undefined ? await workloadsOf(context(run), first) : [];
+  const lost = request.into === undefined ? await lostVolumesOf(run, workloads) : [];
+  for (const line of await describe(run, request, workloads, lost)) printLine(line);
   if (!request.yes) {
     printLine("nothing was changed; run it with --yes");
     return 0;
@@ -63,7 +72,8 @@ export async function restoreVolumes(run: BackupRun, request: RestoreRequest): P
   for (const workload of workloads) await stopWorkload(context(run), workload, operation);
   const outcomes: Outcome[] = [];
   try {
-    for (const job of jobs) outcomes.push(await restoreOne(run, job, workloads));
+    for (const volume of lost) await replaceClaim(kubectl, volume, options.timeoutSeconds);
+    for (const job of jobs) outcomes.push(await restoreOne(run, job, workloads, lost));
   } catch (error) {
     if (error instanceof Interrupted && workloads.length > 0)
       printLine(
@@ -83,12 +93,37 @@ export async function restoreVolumes(run: BackupRun, request: RestoreRequest): P
   await Promise.all(complete.map((workload) => startWorkload(context(run), workload, done)));
   // Only now: until the pods have started, an existing Job shows a later run what is already done.
   for (const each of backups) await removeJob(run, each);
+  for (const volume of lost) await forgetVolume(kubectl, volume);
   await waitForRestarts(secretRunOf(run.config, kubectl, options), secrets?.restarted ?? []);
   if (report?.login === false && secrets?.hasPassword !== true)
     throw new Error(
       `the files of ${nameOf(first)} are restored, but the database rejects this cluster's password, so its clients are locked out; set the password that it had at the backup, or reset it as the database's manual says`,
     );
   return isRestored && complete.length === workloads.length ? 0 : 1;
+}
+
+/** The workloads that mount a claim, and must stop for its restore. */
+export function workloadsOf(run: WorkloadRun, backup: VolumeBackupPlan): Promise<StoppedWorkload[]> {
+  const own = { kind: backup.ordinal === undefined ? "deployment" : "statefulset", name: backup.service } as const;
+  return Promise.all((backup.mountedBy ?? [own]).map(({ kind, name }) => findWorkload(run, kind, name)));
+}
+
+/** The volumes of these backups that are lost with their host, and whose claims have not got their data back. */
+async function lostVolumesOf(
+  { kubectl, namespace, backups }: BackupRun,
+  workloads: readonly StoppedWorkload[],
+): Promise<NodeVolume[]> {
+  const all = await readNodeVolumes(kubectl).catch((error: unknown) => {
+    if (isForbidden(error)) return [];
+    throw error;
+  });
+  const lost: NodeVolume[] = [];
+  for (const volume of all.filter(isGivenUp)) {
+    if (volume.namespace !== namespace || !backups.some(({ claim }) => claim === volume.claim)) continue;
+    const isAwaited = workloads.some(({ unfinished }) => mayBeIncomplete(unfinished, volume.claim));
+    if (isAwaited || (await boundClaim(kubectl, volume)) !== undefined) lost.push(volume);
+  }
+  return lost;
 }
 
 /** The arguments of quorum that repeat a restore. */
@@ -115,6 +150,7 @@ async function describe(
   run: BackupRun,
   request: RestoreRequest,
   workloads: readonly StoppedWorkload[],
+  lost: readonly NodeVolume[],
 ): Promise<string[]> {
   const { backups, kubectl, namespace, options } = run;
   const [first] = backups;
@@ -129,6 +165,10 @@ async function describe(
     );
   for (const each of backups) {
     const claim = request.into ?? each.claim;
+    if (lost.some((volume) => volume.claim === claim)) {
+      lines.push(`  restore the data of claim ${claim} into a new volume, as its host is lost`);
+      continue;
+    }
     const present = await getOne(kubectl, "pvc", namespace, claim);
     lines.push(
       present === undefined
@@ -160,7 +200,7 @@ async function restoreJob(run: BackupRun, request: RestoreRequest, each: VolumeB
   const { snapshot, overwrite, from, into } = request;
   const asked = {
     mode: "restore" as const,
-    name: jobName(each),
+    name: restoreJobName(each.claim),
     snapshot,
     sources: from === undefined ? undefined : sourcesOf(from, each, run.options.stack),
     overwrite,
@@ -178,6 +218,7 @@ async function restoreOne(
   run: BackupRun,
   { each, request, job }: { readonly each: VolumeBackupPlan } & Awaited<ReturnType<typeof restoreJob>>,
   workloads: readonly StoppedWorkload[],
+  lost: readonly NodeVolume[],
 ): Promise<Outcome> {
   const { kubectl, namespace, options } = run;
   const claim = request.into;
@@ -202,21 +243,30 @@ async function restoreOne(
   printLine(`${nameOf(each)}: ${done ? "was restored by the previous run" : succeeded ? "restored" : "not restored"}`);
   for (const line of lines) printLine(`  ${line}`);
   if (succeeded) return { state: "restored", report };
-  // An interrupted run can have left a new database without a mark.
-  const isDoubtful = each.dump?.needsEmptyVolume === true && isResumed;
+  const isLost = lost.some((volume) => volume.claim === claim);
+  // The new volume of a lost host is empty, and an interrupted run can have left a new database without a mark.
+  const isDoubtful = isLost
+    ? options["allow-empty-volumes"] !== true
+    : each.dump?.needsEmptyVolume === true && isResumed;
   if (exitCode === untouchedExitCode && !isDoubtful) return { state: "refused" };
   printLine(`claim ${claim} may be incomplete; fix the error above and run the same command again`);
-  if (request.overwrite)
+  if (request.overwrite && !isLost)
     printLine(
       `to go back, restore the last snapshot that has the tag before-restore, but not resumed: npx quorum backup list ${nameOf(each)} shows its ID`,
     );
   return { state: "half" };
 }
 
-const jobName = ({ claim }: VolumeBackupPlan) => boundedName(`restore-${claim}`, 63);
-
 async function removeJob({ kubectl, namespace }: BackupRun, each: VolumeBackupPlan): Promise<void> {
-  await kubectl.call(["delete", "job", jobName(each), "-n", namespace, "--ignore-not-found", "--cascade=foreground"]);
+  await kubectl.call([
+    "delete",
+    "job",
+    restoreJobName(each.claim),
+    "-n",
+    namespace,
+    "--ignore-not-found",
+    "--cascade=foreground",
+  ]);
 }
 
 /**

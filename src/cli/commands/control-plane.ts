@@ -1,29 +1,17 @@
-import { hostStepReferences } from "../../plan/control-plane/index.ts";
-import { endpointProblems, planControlPlane } from "../../plan/control-plane/index.ts";
+import { endpointProblems } from "../../plan/control-plane/index.ts";
 import { refuse } from "../../plan/util/index.ts";
-import {
-  endpointOperation,
-  isJoining,
-  machinesOf,
-  previousEndpoint,
-  renewOperation,
-  replaceOperation,
-  replaceProblems,
-} from "../../plan/control-plane/operations/index.ts";
-import { workspace } from "../../engine/stack-file/load-stack.ts";
+import { endpointOperation, previousEndpoint, renewOperation } from "../../plan/control-plane/operations/index.ts";
 import type { OptionName } from "../options/option-table.ts";
 import { readWords } from "../options/options.ts";
 import { presentCluster } from "../control-plane/query-cluster.ts";
-import { queryHosts } from "../control-plane/run-operation.ts";
-import { forgetHostKey } from "../../system/host-keys.ts";
 import { printLine } from "../output.ts";
-import { executeOperation, type OperationContext } from "../control-plane/operation-context.ts";
+import { executeOperation, type OperationContext, operationContext } from "../control-plane/operation-context.ts";
 import { checkRunningApp, deployRunningApp } from "../control-plane/keep-app.ts";
 import { recover } from "../control-plane/recover.ts";
+import { replace } from "../control-plane/replace.ts";
 import { resize } from "../control-plane/resize.ts";
 import { restart } from "../control-plane/restart.ts";
 import { createRun } from "../run.ts";
-import { withoutClusterSecrets } from "../secrets/kept-secrets.ts";
 import { fillLocalRegistry } from "../steps.ts";
 import { upgrade } from "../control-plane/upgrade.ts";
 
@@ -39,11 +27,11 @@ interface Action {
 const actions: Readonly<Record<string, Action>> = {
   endpoint: { usage: "endpoint", words: 0, options: ["existing", "yes"], run: changeEndpoint },
   renew: { usage: "renew", words: 0, options: ["existing", "yes"], run: renew },
-  replace: { usage: "replace HOST", words: 1, options: ["existing", "yes"], run: replace },
+  replace: { usage: "replace HOST", words: 1, options: ["allow-empty-volumes", "existing", "yes"], run: replace },
   resize: {
     usage: "resize [--dead HOST,…] [--volumes refuse|abandon]",
     words: 0,
-    options: ["dead", "volumes", "existing", "yes"],
+    options: ["dead", "volumes", "allow-empty-volumes", "existing", "yes"],
     run: resize,
   },
   restart: {
@@ -55,7 +43,7 @@ const actions: Readonly<Record<string, Action>> = {
   recover: {
     usage: "recover [--from survivor|FILE] [--key FILE] [--dead HOST,…] | recover --member HOST",
     words: 0,
-    options: ["from", "key", "dead", "member", "existing", "yes"],
+    options: ["from", "key", "dead", "member", "allow-empty-volumes", "existing", "yes"],
     run: recover,
   },
   upgrade: {
@@ -81,15 +69,7 @@ export async function controlPlane(argv: string[]): Promise<number> {
   const common = ["stack", "config-file", "engine", "timeout", "show", "markdown"] as const;
   const allowed = [...common, ...(action.options ?? [])];
   const { options } = readWords(`control-plane ${operation}`, argv, allowed);
-  const run = createRun(options, printLine, printLine);
-  const { controlPlane, images } = withoutClusterSecrets(run.stack).config({ secrets: "required" });
-  if (controlPlane.mode === "existing")
-    throw new Error(`stack ${options.stack} uses an existing cluster, whose control plane quorum does not manage`);
-  const plan = planControlPlane(controlPlane);
-  const settings = { workspace, controlPlane, log: printLine };
-  const references = hostStepReferences(controlPlane, images);
-  const steps = { settings: controlPlane, plan, mirror: images.mirror, images: references };
-  await action.run({ ...run, plan, settings, steps }, words);
+  await action.run(operationContext(createRun(options, printLine, printLine)), words);
   return 0;
 }
 
@@ -113,23 +93,5 @@ async function renew(context: OperationContext): Promise<void> {
   await checkRunningApp(context);
   if (!(await executeOperation(renewOperation(context.plan, context.steps.settings), context))) return;
   printLine("the control plane's certificates are renewed, except for its CAs; updating the stack's kubeconfig");
-  await deployRunningApp(context);
-}
-
-async function replace(context: OperationContext, [name = ""]: readonly string[]): Promise<void> {
-  const { plan, settings, options } = context;
-  refuse("the replacement", replaceProblems(plan, name));
-  const host = machinesOf(plan).find((each) => each.name === name);
-  if (host === undefined) return;
-  const operation = replaceOperation(settings.controlPlane, plan, host);
-  await checkRunningApp(context);
-  const [found] = options.show ? [] : await queryHosts([name], settings);
-  if (found !== undefined && isJoining(plan, host, found)) {
-    printLine(`an earlier run has started to add ${name} at ${host.address}; this run continues with that`);
-  } else if (await executeOperation(operation, context)) {
-    forgetHostKey(workspace, host.sshAddress ?? host.address, settings.controlPlane.ssh.port);
-    printLine(`${name} is removed; adding the new machine at ${host.address}`);
-  } else if (options.show) return;
-  // After an interruption of the deployment, the member responds and nothing is left to remove, but that still has to finish.
   await deployRunningApp(context);
 }

@@ -10,20 +10,25 @@ import { readRunningApp } from "../releases/running-app.ts";
 import { checkHandover } from "../steps.ts";
 import { fetchKubeconfig } from "./fetch-kubeconfig.ts";
 import type { OperationContext } from "./operation-context.ts";
+import type { Run } from "../run.ts";
 
 /**
  * Before an operation changes its first host: says which app the deployment at its end keeps, and asks on a terminal if pods change.
  *
+ * @returns the run with that app; undefined if the cluster does not respond
  * @throws if that deployment would be refused
  */
-export async function checkRunningApp(context: OperationContext): Promise<void> {
+export async function checkRunningApp(context: OperationContext): Promise<Run | undefined> {
   const { options, log } = context;
   // Expired certificates and interrupted operations are reasons to run an operation.
-  if ((await clusterProblem(context)) !== undefined)
-    return log("the cluster does not respond now, so the app to keep is read from it after the steps on the hosts");
+  if ((await clusterProblem(context)) !== undefined) {
+    log("the cluster does not respond now, so the app to keep is read from it after the steps on the hosts");
+    return undefined;
+  }
   await checkHandover(context);
-  const { changed } = await readRunningApp(context);
+  const { run, changed } = await readRunningApp(context);
   if (changed.length > 0 && !options.show && options.yes !== true && canPrompt()) await confirm();
+  return run;
 }
 
 /**

@@ -5,6 +5,10 @@ import { type OperationSettings, runOperation } from "./run-operation.ts";
 import { engineOf, openPulumiState } from "../open-engine.ts";
 import type { Run } from "../run.ts";
 import { printLine } from "../output.ts";
+import { workspace } from "../../engine/stack-file/load-stack.ts";
+import { hostStepReferences, planControlPlane } from "../../plan/control-plane/index.ts";
+import { canPrompt, confirm } from "../options/prompt.ts";
+import { withoutClusterSecrets } from "../secrets/kept-secrets.ts";
 
 /** The run of an operation on hosts, and the control plane that it is for. */
 export interface OperationContext extends Run {
@@ -12,6 +16,25 @@ export interface OperationContext extends Run {
   readonly settings: OperationSettings;
   /** Inputs for the steps of `up`. */
   readonly steps: StepContext;
+}
+
+/** @throws if the stack has no hosts of its own */
+export function operationContext(run: Run): OperationContext {
+  const { controlPlane, images } = withoutClusterSecrets(run.stack).config({ secrets: "required" });
+  if (controlPlane.mode === "existing")
+    throw new Error(`stack ${run.options.stack} uses an existing cluster, whose control plane quorum does not manage`);
+  const plan = planControlPlane(controlPlane);
+  const settings = { workspace, controlPlane, log: printLine };
+  const references = hostStepReferences(controlPlane, images);
+  return { ...run, plan, settings, steps: { settings: controlPlane, plan, mirror: images.mirror, images: references } };
+}
+
+/** @throws unless the user confirms, interactively or with `--yes` */
+export async function confirmLosses({ options }: Run, losses: readonly string[]): Promise<void> {
+  if (losses.length === 0 || options.yes === true) return;
+  const what = losses.join("; ");
+  if (!canPrompt()) throw new Error(`${what}: confirm it with --yes`);
+  await confirm(`${what}. `);
 }
 
 /** Prints an operation, and runs it unless `--show` is set. @returns whether to continue afterwards */

@@ -3,6 +3,7 @@ import { basename, join } from "node:path";
 import { type HostFindings, unreachableHost, wrongClocks } from "../../plan/control-plane/members/index.ts";
 import {
   joinedOperation,
+  machinesOf,
   membersOf,
   repairOperation,
   repairProblems,
@@ -23,6 +24,7 @@ import { printLine } from "../output.ts";
 import { executeOperation, type OperationContext } from "./operation-context.ts";
 import { deployRunningApp } from "./keep-app.ts";
 import { inTemporaryDirectory } from "../../system/files.ts";
+import { restoreLostVolumes } from "./restore-lost.ts";
 
 /** `control-plane recover`: restores a lost quorum, or with `--member` a single member whose host is up. */
 export async function recover(context: OperationContext): Promise<void> {
@@ -34,9 +36,15 @@ export async function recover(context: OperationContext): Promise<void> {
   const { plan, settings } = context;
   const machines = [...plan.hosts.filter(({ role }) => role === "control-plane"), ...plan.etcdHosts];
   const names = machines.map(({ name }) => name);
-  refuse("the recovery", unknownHosts(dead, names));
+  refuse(
+    "the recovery",
+    unknownHosts(
+      dead,
+      machinesOf(plan).map(({ name }) => name),
+    ),
+  );
   if (!context.options.show)
-    for (const host of machines)
+    for (const host of machinesOf(plan))
       if (dead.includes(host.name))
         forgetHostKey(workspace, host.sshAddress ?? host.address, settings.controlPlane.ssh.port);
   const result = await queryHosts(names, settings);
@@ -60,7 +68,7 @@ function unknownHosts(dead: readonly string[], names: readonly string[]): Proble
     .filter((name) => !names.includes(name))
     .map((name) =>
       problemAt("--dead", {
-        rule: `names "${name}", but it must be a control-plane host`,
+        rule: `names "${name}", but it must be a host of the stack`,
         fix: `use ${list(names, "or")}`,
       }),
     );
@@ -128,12 +136,15 @@ async function joinOtherHosts(context: OperationContext): Promise<void> {
   if (missing.length > 0) {
     const names = missing.map(({ host }) => host);
     printLine(
-      `etcd is restored${plan.etcdMode === "stacked" ? " with 1 of 1 member, which must not fail" : ""}; start machines for ${list(names)}, or remove them from quorum:controlPlane.hosts, and finish with \`npx quorum control-plane recover --stack ${options.stack}\`; add \`--dead ${names.join()}\` for new machines`,
+      `etcd is restored${plan.etcdMode === "stacked" ? " with 1 of 1 member, which must not fail" : ""}; start machines for ${list(names)}, or remove them from quorum:controlPlane.hosts, and finish with \`npx quorum control-plane recover --stack ${options.stack}\`; add \`--dead ${[...new Set([...options.dead, ...names])].join()}\` for new machines`,
     );
     return;
   }
   printLine("etcd is restored; deploying the stack, which lets the other hosts join");
+  const { dead } = options;
+  const command = ["recover", ...(dead.length === 0 ? [] : ["--dead", dead.join()])];
   await deployRunningApp(context, {
+    beforeApply: (run) => restoreLostVolumes(context, run, { hosts: dead, command }),
     afterApply: async () => void (await runOperation(joinedOperation(plan), settings)),
   });
 }

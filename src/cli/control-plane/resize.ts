@@ -25,12 +25,14 @@ import { checkRunningApp, deployRunningApp } from "./keep-app.ts";
 import { forgetHostKey } from "../../system/host-keys.ts";
 import { lastLines } from "../../system/process.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
-import { canPrompt, confirm } from "../options/prompt.ts";
 import { presentCluster } from "./query-cluster.ts";
-import { forgetSteps, type OperationContext } from "./operation-context.ts";
+import { confirmLosses, forgetSteps, type OperationContext } from "./operation-context.ts";
 import { addressAt, addressOf, runOn, runOperation } from "./run-operation.ts";
 import { syncPeers } from "./sync-peers.ts";
 import { HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
+import type { Run } from "../run.ts";
+import { announceVolumes, findHostVolumes } from "./lost-volumes.ts";
+import { restoreLostVolumes } from "./restore-lost.ts";
 
 /** `control-plane resize`: changes a running cluster to the hosts and roles in the stack file. */
 export async function resize(context: OperationContext): Promise<void> {
@@ -44,14 +46,26 @@ export async function resize(context: OperationContext): Promise<void> {
   const { volumes, blocked } = await drainBlockersOf(context, found);
   const abandoned = options.volumes === "abandon" ? volumes : [];
   refuse("the resize", resizeProblems(plan, found, dead, { blocked, volumes: abandoned.length > 0 ? [] : volumes }));
-  await checkRunningApp(context);
+  const app = await checkRunningApp(context);
+  const confirmed = app === undefined ? [] : await findHostVolumes(context, app, dead);
+  const losses = announceVolumes(context, confirmed);
   const input: ResizeInput = { settings: steps.settings, plan, found, dead, abandoned };
   const before = resizeBefore(input);
   const leaving = leavingHosts(plan, found);
+  const beforeApply = (run: Run) =>
+    restoreLostVolumes(context, run, {
+      hosts: dead,
+      command: ["resize", ...(dead.length === 0 ? [] : ["--dead", dead.join()])],
+      confirmed,
+      leaving: drainedNodes(context, found),
+    });
   const done = `cluster ${plan.clusterName} has the hosts, roles and etcd members of the stack file`;
   if (leaving.length === 0 && before.steps.length === 1 && joiningHosts(input).length === 0) {
     // An earlier run may have ended during its deployment, after the last host had joined or left.
-    if (!options.show) await deployRunningApp(context, { listsHosts: true });
+    if (!options.show) {
+      await confirmLosses(context, losses);
+      await deployRunningApp(context, { listsHosts: true, beforeApply });
+    }
     printLine(`${done}; there is nothing to resize`);
     return;
   }
@@ -60,6 +74,7 @@ export async function resize(context: OperationContext): Promise<void> {
   printLine(formatOperation(outline, options.markdown ? "markdown" : "text"));
   if (options.show) return;
   await confirmLosses(context, [
+    ...losses,
     ...(losesTolerance(input) ? ["etcd then tolerates the failure of no member"] : []),
     ...movedHosts(plan, found).map(({ name, address }) => `${name} is reset at ${address}, which stops its pods`),
     ...abandoned.map(
@@ -76,7 +91,7 @@ export async function resize(context: OperationContext): Promise<void> {
     await runOperation(resizeAfter({ ...input, found: joined }), { ...settings, others: otherAddresses(plan, joined) });
     if (hasPeers(plan)) await syncPeers(settings, plan, await presentCluster(settings, plan));
   };
-  await deployRunningApp(context, { listsHosts: true, afterApply, isStage: abandoned.length > 0 });
+  await deployRunningApp(context, { listsHosts: true, beforeApply, afterApply, isStage: abandoned.length > 0 });
   // A claim that belongs to the stack is created again, without its data.
   if (abandoned.length > 0) await deployRunningApp(context, { listsHosts: true });
   printLine(done);
@@ -122,26 +137,20 @@ async function probeUnlistedHosts(
   return new Map(await Promise.all(reached));
 }
 
+/** The nodes that are still running, and leave the cluster. */
+const drainedNodes = ({ plan }: Pick<OperationContext, "plan">, status: ControlPlaneStatus): string[] =>
+  leavingHosts(plan, status).flatMap(({ name, to, isNode, down }) => (to === "out" && isNode && !down ? [name] : []));
+
 /** Anything that keeps pods on the nodes being removed; read on a control plane host that remains. */
 async function drainBlockersOf(
   { plan, settings }: OperationContext,
   status: ControlPlaneStatus,
 ): Promise<DrainBlockers> {
-  const nodes = leavingHosts(plan, status).flatMap(({ name, to, isNode, down }) =>
-    to === "out" && isNode && !down ? [name] : [],
-  );
+  const nodes = drainedNodes({ plan }, status);
   const host = status.hosts.find(({ pods }) => pods.includes("kube-apiserver"))?.host;
   if (nodes.length === 0 || host === undefined) return { volumes: [], blocked: [] };
   using ssh = new Ssh(settings.workspace);
   const { code, stdout, stderr } = await runOn(ssh, addressOf(settings.controlPlane, host), drainBlockersScript(nodes));
   if (code !== 0) throw new Error(`volumes and pods cannot be read on ${host}: ${lastLines(stderr, 3).join("\n")}`);
   return parseDrainBlockers(nodes, stdout);
-}
-
-/** @throws unless the user confirms, interactively or with `--yes` */
-async function confirmLosses({ options }: OperationContext, losses: readonly string[]): Promise<void> {
-  if (losses.length === 0 || options.yes === true) return;
-  const what = losses.join("; ");
-  if (!canPrompt()) throw new Error(`${what}: confirm it with --yes`);
-  await confirm(`${what}. `);
 }

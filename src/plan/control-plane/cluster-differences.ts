@@ -111,7 +111,9 @@ function changedAddresses(plan: ControlPlanePlan, status: ControlPlaneStatus): H
     const [previous] = nodes.find((node) => node.name === name && !node.addresses.includes(address))?.addresses ?? [];
     if (previous === undefined) return [];
     const resizes = isMoved(plan, status, name);
-    const rejoin = resizes ? `; or run ${resize}, which resets it and joins it at ${address}` : "";
+    const rejoin = resizes
+      ? `; or run ${resize}, which resets it and joins it at ${address}; for a new machine, run \`npx quorum control-plane replace ${name}\``
+      : "";
     return [
       {
         host: name,

@@ -32,6 +32,11 @@ describe("hosts that SSH cannot reach", () => {
     ]);
   });
 
+  test("include an image that tells root to log in as another user", async () => {
+    fakeProgram("ssh", `echo 'Please login as the user "debian" rather than the user "root".'; exit 142`);
+    expect(await failureOf(ask)).toContain("; set quorum:controlPlane.ssh.user to debian");
+  });
+
   test("are not reported if every login succeeds", async () => {
     sshWithout({});
     await expect(ask()).resolves.toBeUndefined();

@@ -6,7 +6,11 @@ import {
   parseFindings,
   unreachableHost,
 } from "../../../src/plan/control-plane/members/host-findings.ts";
-import { isJoining, replaceOperation } from "../../../src/plan/control-plane/operations/replace.ts";
+import {
+  isJoining,
+  missingDirectoriesScript,
+  replaceOperation,
+} from "../../../src/plan/control-plane/operations/replace.ts";
 import { FakeHost } from "./fake-host.ts";
 import { members } from "./settings.ts";
 
@@ -58,6 +62,21 @@ describe("the removed member", () => {
     );
   });
 
+  it.each([
+    ["is found by its name at its old address", "exit 1", [expect.stringContaining("member remove 2b ")]],
+    ["stays while it responds at its old address", "exit 0", []],
+  ])("%s", (_, answer, removals) => {
+    const line = (id: string, name: string, at: string) =>
+      `echo "${id}, started, ${name}, https://${at}:2380, https://${at}:2379, false"`;
+    const listed = `${line("1a", "h22", "192.0.2.1")}; ${line("2b", "h2", "192.0.2.77")}`;
+    host.program(
+      "etcdctl",
+      `case "$*" in *"member list"*) ${listed} ;; *"get health"*.77:*) ${answer} ;; *"get health"*) exit 1 ;; esac`,
+    );
+    host.run(remove!.script);
+    expect(host.calls("etcdctl").filter((call) => call.includes("member remove"))).toEqual(removals);
+  });
+
   it("is already gone if etcd's member list does not have it", () => {
     host.program(
       "etcdctl",
@@ -66,6 +85,15 @@ describe("the removed member", () => {
     expect(host.run(remove!.script)).toContain("standing 1 1");
     expect(host.calls("etcdctl").join("\n")).not.toContain("member remove");
   });
+});
+
+it("only the machine with a host's address says which directories are missing", () => {
+  const script = missingDirectoriesScript(hostOf("w"), ["/var/lib/quorum/volumes/it's", "/var/lib/quorum/volumes/b"]);
+  host.write("var/lib/quorum/volumes/it's/file", "");
+  host.program("ip", "echo 2: eth0 inet 192.0.2.99/24");
+  expect(host.run(script)).toBe("missing 1\n");
+  host.program("ip", "true");
+  expect(() => host.run(script)).toThrow("no interface of that machine has it");
 });
 
 describe("a new machine that an earlier run has started to add", () => {

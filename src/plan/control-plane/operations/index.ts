@@ -28,7 +28,7 @@ export { recoverProblems, sourceProblems } from "./recover-problems.ts";
 export { joinedOperation, recoverOperation } from "./recover.ts";
 export { membersOf, type RecoverySource, survivorOf } from "./recovery.ts";
 export { renewOperation } from "./renew.ts";
-export { isJoining, machinesOf, replaceOperation, replaceProblems } from "./replace.ts";
+export { isJoining, machinesOf, missingDirectoriesScript, replaceOperation, replaceProblems } from "./replace.ts";
 export { hasRestarted, needsRestartScript, type Restart, restartOperation, restartProblems } from "./restart.ts";
 export { upgradeProblems, versionProblems } from "./upgrade-checks.ts";
 export { upgradeOf, upgradeOperation, upgradeOutline } from "./upgrade.ts";

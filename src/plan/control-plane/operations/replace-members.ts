@@ -6,7 +6,7 @@ import {
   type PlannedHost,
 } from "../layout/index.ts";
 import { healthChange, etcdFunctions, type OperationStep, silentEtcd, type EtcdHealth } from "../members/index.ts";
-import { lines, prelude } from "../../util/index.ts";
+import { lines, prelude, shellText } from "../../util/index.ts";
 
 /**
  * Steps that remove a dead host's members that kubeadm did not create from their clusters. Each runs on the first host,
@@ -43,7 +43,8 @@ function nextHolder(plan: ControlPlanePlan, name: string, cluster: EtcdCluster):
   return following.find((item) => plan.etcd.some((member) => member.host === item.name && member.cluster === cluster));
 }
 
-function removalScript(plan: ControlPlanePlan, speaker: PlannedHost, removed: readonly EtcdMember[]): string {
+/** On a host with a member of the same cluster: removes these members, unless one responds. */
+export function removalScript(plan: ControlPlanePlan, speaker: PlannedHost, removed: readonly EtcdMember[]): string {
   const [item] = removed;
   const own = plan.etcd.find((member) => member.host === speaker.name && member.cluster === item?.cluster);
   const at = `https://127.0.0.1:${own?.ports.client ?? 0}`;
@@ -51,13 +52,9 @@ function removalScript(plan: ControlPlanePlan, speaker: PlannedHost, removed: re
     prelude,
     waitForKubeadmLines(speaker),
     etcdFunctions,
-    ...removed.flatMap(({ name, host, peerUrl, clientUrl, address }) => [
-      `mine=$(member_at ${peerUrl} ${at}) || fail "${silentEtcd(speaker.name)}"`,
-      `if [ -n "$mine" ]; then`,
-      `  if answers ${clientUrl}; then echo done; echo "etcd of ${host} responds at ${address}, so it is not replaced; to change its machine, turn it off first" >&2; exit 0; fi`,
-      `  etcd_ctl member remove "\${mine%%,*}" --endpoints ${at} >&2 || fail "etcd could not remove ${name}; if the quorum is lost, run 'npx quorum control-plane recover'"`,
-      `fi`,
-    ]),
+    ...removed.map(({ name, host, peerUrl, clientUrl }) =>
+      shellText("hosts/member-remove.sh", { name, host, peerUrl, clientUrl, at, silent: silentEtcd(speaker.name) }),
+    ),
     ...(item?.cluster === "main" && own?.number === 1 ? [`standing`] : []),
   );
 }

@@ -7,17 +7,10 @@ import {
   type PlannedHost,
   quorumOf,
 } from "../layout/index.ts";
-import {
-  healthChange,
-  etcdFunctions,
-  type HostFindings,
-  type Operation,
-  silentEtcd,
-  healthOf,
-} from "../members/index.ts";
+import { healthChange, type HostFindings, type Operation, healthOf } from "../members/index.ts";
 import { factsOf, stepsOf } from "../steps/index.ts";
-import { generatedRemovals } from "./replace-members.ts";
-import { indent, lines, list, prelude, type Problem, problemAt, putFile, shellText } from "../../util/index.ts";
+import { generatedRemovals, removalScript } from "./replace-members.ts";
+import { indent, lines, list, prelude, type Problem, problemAt, putFile, shellQuote } from "../../util/index.ts";
 
 /** Reasons why a host cannot be replaced as requested. */
 export function replaceProblems(plan: ControlPlanePlan, name: string): Problem[] {
@@ -60,7 +53,7 @@ export function replaceProblems(plan: ControlPlanePlan, name: string): Problem[]
 }
 
 /**
- * Removes a dead host from etcd and from the cluster, so that a new machine with its name and address can join by `up`. The plan's
+ * Removes a dead host from etcd and from the cluster, so that a new machine with its name can join by `up`. The plan's
  * first host that is up runs the steps; new hosts join through it from then on, regardless of which host bootstrapped the cluster.
  */
 export function replaceOperation(settings: KubeadmSettings, plan: ControlPlanePlan, host: PlannedHost): Operation {
@@ -72,7 +65,7 @@ export function replaceOperation(settings: KubeadmSettings, plan: ControlPlanePl
   const before = healthOf(voters, voters - votes(host.name));
   const after = member ? healthOf(before.alive, before.alive) : before;
   return {
-    title: `${host.name} (${host.address}) is replaced by a new machine of its name and address`,
+    title: `${host.name} is replaced by a new machine at ${host.address}`,
     standing: before,
     undoes: stepsOf(plan, [host.name]),
     notes: [
@@ -95,7 +88,11 @@ export function replaceOperation(settings: KubeadmSettings, plan: ControlPlanePl
             {
               host: first.name,
               what: `removes the lost member ${host.name} from etcd`,
-              script: removeScript(first, host),
+              script: removalScript(
+                plan,
+                first,
+                plan.etcd.filter((item) => item.cluster === "main" && item.host === host.name),
+              ),
               standing: healthChange(before, after),
             },
           ]
@@ -155,7 +152,12 @@ export function leadScript(settings: KubeadmSettings, plan: ControlPlanePlan): s
   );
 }
 
-function removeScript(first: PlannedHost, { name, address }: PlannedHost): string {
-  const values = { host: name, address, silent: silentEtcd(first.name) };
-  return lines(prelude, waitForKubeadmLines(first), etcdFunctions, shellText("hosts/member-remove.sh", values));
+/** Prints `missing INDEX` for each of these directories that a host lacks. Another machine would lack all of them, so that is refused. */
+export function missingDirectoriesScript({ name, address }: PlannedHost, paths: readonly string[]): string {
+  return lines(
+    prelude,
+    // A new machine may get `ip` only with its packages.
+    `! command -v ip >/dev/null || [ -n "$(ip -o -4 address show to ${address})" ] || fail "quorum:controlPlane.hosts.${name}.address is ${address}, but no interface of that machine has it; correct address or sshAddress"`,
+    ...paths.map((path, index) => `[ -e ${shellQuote(path)} ] || echo missing ${index}`),
+  );
 }

@@ -1,0 +1,24 @@
+import { offline } from "../../config/offline.ts";
+import { takeLock } from "../../system/lock.ts";
+import { HostStepProvider, isControlPlaneStep } from "../hosts/host-step.ts";
+import { Ssh } from "../hosts/ssh.ts";
+import type { ResourceProviders } from "../runtime/monitor.ts";
+import { placeholderProviders } from "./render-program.ts";
+import { evaluateWith, type Session } from "./session.ts";
+
+/**
+ * Runs the pending steps of the control plane, and changes no image and no object. The steps are idempotent, so this also serves a stack of
+ * the Pulumi CLI, which repeats those that its state lacks.
+ */
+export async function runHostSteps(session: Session): Promise<void> {
+  const { workspace, config, program, log } = session;
+  using _lock = takeLock(workspace, config.stack);
+  using ssh = new Ssh(workspace);
+  const steps = new HostStepProvider({ workspace, ssh, purpose: "up", log });
+  const providers: ResourceProviders = {
+    ...placeholderProviders,
+    hostStep: (step) => (isControlPlaneStep(step) ? steps.make(step) : placeholderProviders.hostStep(step)),
+  };
+  const ignore = (): void => undefined;
+  await evaluateWith({ program, config: offline(config), log: ignore, skip: ignore }, providers, true);
+}

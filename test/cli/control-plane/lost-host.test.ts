@@ -1,0 +1,195 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { isMapping, mapOf, valueAt } from "../../../src/plan/util/index.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { installedCopy } from "../../support/installed-copy.ts";
+import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
+import type { StoredObject } from "../../support/stored-cluster.ts";
+import { untouchedExitCode } from "../../../src/plan/platform/index.ts";
+
+const runInClone = installedCopy();
+const image = `registry.example.com/shop:1@sha256:${"1".repeat(64)}`;
+const hosts = { a: { address: "192.0.2.11" }, b: { address: "192.0.2.12" }, c: { address: "192.0.2.13" } };
+
+const stackFile = (version: string, controlPlane: object) => ({
+  edition: 3,
+  controlPlane: {
+    ...{ mode: "kubeadm", kubernetesVersion: "1.37.2", clusterName: "shop", endpoint: "k8s.example.com:6443" },
+    ...{ ssh: { agent: true }, hosts, ...controlPlane },
+  },
+  images: { registry: "registry.example.com" },
+  services: {
+    web: { image, port: 8080, env: { VERSION: version } },
+    db: { image, port: 8080, volumes: { data: { mountPath: "/data", backup: true } } },
+    cache: { image, port: 8080, volumes: { data: { mountPath: "/data" } } },
+  },
+  backup: { repository: "s3:https://s3.example.com/shop", password: { secure: "unset" } },
+  monitoring: { prometheus: { enabled: false }, metricsServer: { enabled: false } },
+});
+
+function merged(object: unknown, patch: unknown): unknown {
+  if (!isMapping(patch)) return patch ?? undefined;
+  const fields = Object.entries(patch).map(([key, value]) => [key, merged(mapOf(object)[key], value)] as const);
+  return { ...mapOf(object), ...Object.fromEntries(fields) };
+}
+
+const node = (name: keyof typeof hosts, status: string): StoredObject => ({
+  kind: "Node",
+  metadata: { name },
+  status: { conditions: [{ type: "Ready", status }], addresses: [{ type: "InternalIP", ...hosts[name] }] },
+});
+
+/** The cluster after release 1, which is deployed only once. */
+let deployed: readonly StoredObject[] | undefined;
+
+/** A stack whose first host, which has the volumes of db and cache, is off. Each command runs in a new clone. */
+async function withoutFirstHost() {
+  const world = { isOff: false, hasDirectories: false, hasBackup: true };
+  /** What has happened to the hosts and the data, in its order. */
+  const events: string[] = [];
+  const { cluster } = await fakeKubectl();
+  const find = (kind: string, name: string) =>
+    cluster.objects.find((each) => each.kind.toLowerCase() === kind && each.metadata.name === name);
+  const change = (kind: string, name: string, patch: unknown) =>
+    cluster.put(merged(find(kind, name), patch) as StoredObject);
+  const stored = cluster.kubectl.bind(cluster);
+  cluster.kubectl = (args, input) => {
+    const [, verb, kind = "", name = ""] = / (patch|delete) (\w+) (\S+)/.exec(args.join(" ")) ?? [];
+    if (verb === "patch") change(kind, name, JSON.parse(args[args.indexOf("-p") + 1] ?? ""));
+    if (verb === "patch" && name === "db") events.push(`db has ${find(kind, name)?.spec?.replicas} pods`);
+    if (verb === "delete" && kind === "pvc") events.push(`delete ${name}`);
+    if (args.includes("view"))
+      return { code: 0, text: JSON.stringify({ clusters: [{ name: "shop" }], contexts: [{ name: "admin@shop" }] }) };
+    if (args.some((word) => /^\/(api|apis\/[\w.]+)\/v\w+$/.test(word))) return { code: 0, text: "{}" };
+    const response = stored(args, input);
+    if (input.includes("service-account-token"))
+      change("secret", "quorum-deploy-live--shop-1", { data: { token: "" } });
+    if (args.includes("create") && input.includes('"restore-db-data"')) {
+      events.push("restore");
+      if (!world.hasBackup)
+        change("job", "restore-db-data", { status: { conditions: [{ type: "Failed", status: "True" }] } });
+      cluster.put({
+        kind: "Pod",
+        metadata: { name: "restore", namespace: "apps", labels: { "batch.kubernetes.io/job-name": "restore-db-data" } },
+        status: {
+          containerStatuses: [{ state: { terminated: { exitCode: world.hasBackup ? 0 : untouchedExitCode } } }],
+        },
+      });
+    }
+    return response;
+  };
+  const scripts = await fakeSsh((address, script) => {
+    const say = (...lines: string[]) => ({ code: 0, text: ["quorum-operation", ...lines, ""].join("\n") });
+    if (world.isOff && address === hosts.a.address) return { code: 255, text: "Connection timed out\n" };
+    if (script.includes("control-plane-a-join.sha256") && !events.includes("join")) events.push("join");
+    if (script.includes("echo missing"))
+      return say(...(world.hasDirectories ? [] : (script.match(/missing \d+/g) ?? [])));
+    if (address === hosts.b.address && script.includes("say clock"))
+      return say("cluster shop", "authorities yes", "etcd answers", "host b");
+    return undefined;
+  });
+  fakeProgram("ssh-keygen", "");
+  const run = async (line: string, expectedCode: number, { version = "1", controlPlane = {}, env = {} } = {}) => {
+    events.length = scripts.length = 0;
+    const files = { "Pulumi.live.yaml": stackFile(version, controlPlane), "cluster.live.yaml": "format: 1\n" };
+    const variables = { QUORUM_SECRET_BACKUP_PASSWORD: "a long password of the backups", ...env };
+    const result = await runInClone(`${line} --stack live`, files, variables);
+    expect(result.code, result.text).toBe(expectedCode);
+    return result;
+  };
+  if (deployed === undefined) await run("up", 0);
+  cluster.put(...(deployed ??= cluster.objects), node("a", "Unknown"), node("b", "True"), node("c", "True"));
+  world.isOff = true;
+  cluster.put({ kind: "PersistentVolumeClaim", metadata: { name: "blog-data", namespace: "blog" } });
+  for (const [namespace, name] of [
+    ["apps", "db-data"],
+    ["apps", "cache-data"],
+    ["blog", "blog-data"],
+  ] as const) {
+    change("persistentvolumeclaim", name, { spec: { volumeName: name } });
+    const nodeSelectorTerms = [{ matchExpressions: [{ key: "kubernetes.io/hostname", values: ["a"] }] }];
+    const spec = {
+      claimRef: { namespace, name },
+      local: { path: `/volumes/${name}` },
+      nodeAffinity: { required: { nodeSelectorTerms } },
+    };
+    cluster.put({ kind: "PersistentVolume", metadata: { name }, spec, status: { phase: "Bound" } });
+  }
+  cluster.put({
+    kind: "Pod",
+    metadata: {
+      name: "db-1",
+      namespace: "apps",
+      labels: valueAt(find("deployment", "db"), ["spec", "selector", "matchLabels"]) as Record<string, string>,
+    },
+    spec: {
+      nodeName: "a",
+      containers: [],
+      volumes: [{ name: "data", persistentVolumeClaim: { claimName: "db-data" } }],
+    },
+  });
+  change("cronjob", "backup-db-data", { status: { lastSuccessfulTime: new Date(Date.now() - 5 * 3600_000) } });
+  const version = () => /"VERSION","value":"(\w+)"/.exec(JSON.stringify(find("deployment", "web")))?.[1];
+  return { world, events, scripts, run, find, change, version, cluster };
+}
+
+test("with a host off, up and rollback deploy the app and name what is down, unless a host step has changed", async () => {
+  const { run, change, version } = await withoutFirstHost();
+  change("deployment", "db", { status: { availableReplicas: 0 } });
+  const { text } = await run("up --timeout 1", 0, { version: "2" });
+  expect(text).toMatch(/warning: host a is off;[^]*warning: Deployment apps\/db lacks pods while a is off/);
+  expect(version()).toBe("2");
+  await run("rollback --timeout 1", 0, { version: "2" });
+  expect(version()).toBe("1");
+  const refused = await run("up", 1, { version: "3", controlPlane: { certSans: ["api.example.com"] } });
+  expect(refused.text).toMatch(/up needs SSH to all hosts[^]*Connection timed out/);
+  expect(version()).toBe("1");
+});
+
+test("CI deploys with its kubeconfig, without SSH and without the file of the key", async () => {
+  const { run, scripts, version } = await withoutFirstHost();
+  const { root } = await run("credentials create deploy --out ci.kubeconfig", 0);
+  const env = { KUBECONFIG: join(root, "ci.kubeconfig") };
+  await run("up", 0, { version: "2", env, controlPlane: { ssh: { privateKeyFile: "absent" } } });
+  expect([version(), scripts]).toEqual(["2", []]);
+});
+
+const replace = "control-plane replace a";
+const moved = { controlPlane: { hosts: { ...hosts, a: { address: "192.0.2.21" } } } };
+
+test("replace asks, keeps a service stopped until its data are restored, and continues from another clone", async () => {
+  const { run, world, events, find } = await withoutFirstHost();
+  const { text } = await run(replace, 1, moved);
+  expect(text).toMatch(/apps\/cache-data +STARTS EMPTY[^]*backup of db\/data, 5 h old[^]*confirm it with --yes/);
+  expect(events).toEqual([]);
+
+  world.hasBackup = false;
+  expect((await run(`${replace} --yes`, 1, moved)).text).toContain("the restore of db/data has failed");
+  expect([...new Set(events)]).toEqual(["db has 0 pods", "join", "delete cache-data", "delete db-data", "restore"]);
+
+  world.hasBackup = true;
+  const record = find("persistentvolume", "db-data");
+  expect(record?.spec).toMatchObject({ persistentVolumeReclaimPolicy: "Retain" });
+  const { root } = await run(replace, 0, moved);
+  expect(events).toEqual(["join", "db has 0 pods", "restore", "db has 1 pods"]);
+  expect(readFileSync(join(root, "Pulumi.live.yaml"), "utf8")).toContain('\n    firstHost: "b"\n    mode: kubeadm\n');
+  expect(find("persistentvolume", "db-data")).toBeUndefined();
+});
+
+test("replace keeps the volumes that the machine has, and restores nothing over a claim that is in use again", async () => {
+  const { run, world, events, change, find } = await withoutFirstHost();
+  world.hasDirectories = true;
+  // An earlier run has ended after the restore.
+  change("persistentvolume", "db-data", { metadata: { annotations: { "quorum.dev/replacement-claim": "{}" } } });
+  change("persistentvolumeclaim", "db-data", { spec: { volumeName: "new" } });
+  expect((await run(replace, 0, moved)).text).toMatch(/apps\/cache-data +is kept/);
+  expect([events, find("persistentvolume", "db-data")]).toEqual([["join"], undefined]);
+});
+
+test("replace refuses a new address while the old machine runs", async () => {
+  const { run, cluster, events } = await withoutFirstHost();
+  cluster.put(node("a", "True"));
+  expect((await run(`${replace} --yes`, 1, moved)).text).toContain("the host still runs at 192.0.2.11");
+  expect(events).toEqual([]);
+});
