@@ -1,4 +1,4 @@
-import { lookup } from "node:dns/promises";
+import dns from "node:dns/promises";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { connect } from "node:net";
@@ -28,7 +28,7 @@ export function answeringServerFlags(kubeconfig: string, isStale = false): Promi
 }
 
 async function probe(name: string, port: number): Promise<string[]> {
-  const found = await lookup(name, { all: true, family: 4 }).catch(() => []);
+  const found = await dns.lookup(name, { all: true, family: 4 }).catch(() => []);
   if (found.length < 2) return [];
   const answers = await Promise.all(found.map(({ address }) => accepts(address, port)));
   const chosen = found[answers.indexOf(true)];

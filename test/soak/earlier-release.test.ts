@@ -93,7 +93,7 @@ describe(`a cluster that ${firstRelease} created`, () => {
   test("is restored from its archive on an empty machine", async () => {
     await own.remake(host);
     givePrevious(host);
-    await own.operate("recover", "--dead", host, "--from", archive, "--key", key, ...mine);
+    await own.operate("recover", "--yes", "--dead", host, "--from", archive, "--key", key, ...mine);
     await secretIsThere();
   });
 

@@ -160,7 +160,7 @@ describe("etcd archives in an object store", () => {
     await own.kubectl(["create", "configmap", "after", "--namespace", "keep"]);
 
     await own.remake("archives-1");
-    const from = ["--dead", "archives-1", "--from", archive];
+    const from = ["--yes", "--dead", "archives-1", "--from", archive];
     const closed = await own.tryOperate("recover", ...from, "--key", inDirectory("other-key"));
     expect([closed.code, closed.stderr]).toEqual([
       1,

@@ -219,7 +219,7 @@ describe("a year of a three-host control plane behind a firewall", () => {
     await own.kill(third);
     await own.remake(third);
     await behindFirewall(third);
-    await own.operate("replace", third);
+    await own.operate("replace", third, "--yes");
     await own.ssh(third, ready);
     await wroteOn();
   });
@@ -242,7 +242,7 @@ describe("a year of a three-host control plane behind a firewall", () => {
       await own.remake(name);
       await behindFirewall(name);
     }
-    const { stdout: joined } = await own.operate("recover", "--dead", `${second},${third}`);
+    const { stdout: joined } = await own.operate("recover", "--dead", `${second},${third}`, "--yes");
     expect(joined).toContain("3 of 3 etcd members are healthy");
     expect(await writer.lost()).toEqual([]);
     await later.progress(20, 120);

@@ -56,7 +56,9 @@ export async function recover(context: OperationContext): Promise<void> {
 
 /** A host that is declared lost counts as having no cluster data, regardless of which machine has its address. */
 function asDead(found: HostFindings, first: string): HostFindings {
-  if (found.unreachable !== undefined) return found;
+  // A new machine on which an earlier run has restored etcd is no longer without data.
+  if (found.unreachable !== undefined || (found.host === first && found.joining && found.etcd === "answers"))
+    return found;
   const unreachable = unreachableHost(found.host, "its machine is new (--dead)");
   return found.host === first
     ? { ...found, etcd: "off", data: found.recovery === undefined ? "none" : found.data }

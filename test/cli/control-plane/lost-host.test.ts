@@ -1,16 +1,22 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { afterAll, expect, test } from "vitest";
 import { isMapping, mapOf, valueAt } from "../../../src/plan/util/index.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
 import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
 import type { StoredObject } from "../../support/stored-cluster.ts";
 import { untouchedExitCode } from "../../../src/plan/platform/index.ts";
+import { FakeRegistry } from "../../support/fake-registry.ts";
 
 const runInClone = installedCopy();
-const image = `registry.example.com/shop:1@sha256:${"1".repeat(64)}`;
+const registry = await FakeRegistry.start();
+afterAll(() => registry.stop());
+const image = `${registry.host}/shop:1@${registry.image("shop", "1", ["shop"])}`;
 const hosts = { a: { address: "192.0.2.11" }, b: { address: "192.0.2.12" }, c: { address: "192.0.2.13" } };
+
+/** A machine on which an earlier run of recover has restored etcd. */
+const recoveredAddress = "192.0.2.31";
 
 const stackFile = (version: string, controlPlane: object) => ({
   edition: 3,
@@ -18,11 +24,11 @@ const stackFile = (version: string, controlPlane: object) => ({
     ...{ mode: "kubeadm", kubernetesVersion: "1.37.2", clusterName: "shop", endpoint: "k8s.example.com:6443" },
     ...{ ssh: { agent: true }, hosts, ...controlPlane },
   },
-  images: { registry: "registry.example.com" },
+  images: { registry: registry.host },
   services: {
     web: { image, port: 8080, env: { VERSION: version } },
-    db: { image, port: 8080, volumes: { data: { mountPath: "/data", backup: true } } },
-    cache: { image, port: 8080, volumes: { data: { mountPath: "/data" } } },
+    db: { image, port: 8080, volumes: { data: { mountPath: "/data", storageGiB: 1, backup: true } } },
+    cache: { image, port: 8080, volumes: { data: { mountPath: "/data", storageGiB: 1 } } },
   },
   backup: { repository: "s3:https://s3.example.com/shop", password: { secure: "unset" } },
   monitoring: { prometheus: { enabled: false }, metricsServer: { enabled: false } },
@@ -40,12 +46,24 @@ const node = (name: keyof typeof hosts, status: string): StoredObject => ({
   status: { conditions: [{ type: "Ready", status }], addresses: [{ type: "InternalIP", ...hosts[name] }] },
 });
 
+/** What b reports of a cluster in which only b and c respond. */
+const report = [
+  ...["cluster shop", "fact endpoint k8s.example.com:6443", "host b"],
+  ...Object.entries(hosts)
+    .slice(1)
+    .flatMap(([name, { address }]) => [
+      `main-member 1, started, ${name}, https://${address}:2380, https://${address}:2379, false`,
+      `main-status [{"Endpoint":"https://${address}:2379","Status":{"header":{},"leader":1}}]`,
+      `node ${name}\t${address}\t{}\t\tTrue\t\tv1.37.2`,
+    ]),
+];
+
 /** The cluster after release 1, which is deployed only once. */
 let deployed: readonly StoredObject[] | undefined;
 
 /** A stack whose first host, which has the volumes of db and cache, is off. Each command runs in a new clone. */
 async function withoutFirstHost() {
-  const world = { isOff: false, hasDirectories: false, hasBackup: true };
+  const world = { isOff: false, isRemoved: false, hasDirectories: false, hasBackup: true };
   /** What has happened to the hosts and the data, in its order. */
   const events: string[] = [];
   const { cluster } = await fakeKubectl();
@@ -87,6 +105,9 @@ async function withoutFirstHost() {
       return say(...(world.hasDirectories ? [] : (script.match(/missing \d+/g) ?? [])));
     if (address === hosts.b.address && script.includes("say clock"))
       return say("cluster shop", "authorities yes", "etcd answers", "host b");
+    if (address === hosts.b.address && script.includes("say leaving") && world.isRemoved) return say(...report);
+    if (address === recoveredAddress && script.includes("say clock"))
+      return say("cluster shop", "etcd answers", "joining yes", "host a");
     return undefined;
   });
   fakeProgram("ssh-keygen", "");
@@ -101,6 +122,7 @@ async function withoutFirstHost() {
   if (deployed === undefined) await run("up", 0);
   cluster.put(...(deployed ??= cluster.objects), node("a", "Unknown"), node("b", "True"), node("c", "True"));
   world.isOff = true;
+  cluster.put({ kind: "Namespace", metadata: { name: "quorum-system" } });
   cluster.put({ kind: "PersistentVolumeClaim", metadata: { name: "blog-data", namespace: "blog" } });
   for (const [namespace, name] of [
     ["apps", "db-data"],
@@ -129,7 +151,9 @@ async function withoutFirstHost() {
       volumes: [{ name: "data", persistentVolumeClaim: { claimName: "db-data" } }],
     },
   });
-  change("cronjob", "backup-db-data", { status: { lastSuccessfulTime: new Date(Date.now() - 5 * 3600_000) } });
+  change("cronjob", "backup-db-data", {
+    status: { lastSuccessfulTime: new Date(Date.now() - 5 * 3600_000).toISOString() },
+  });
   const version = () => /"VERSION","value":"(\w+)"/.exec(JSON.stringify(find("deployment", "web")))?.[1];
   return { world, events, scripts, run, find, change, version, cluster };
 }
@@ -138,7 +162,7 @@ test("with a host off, up and rollback deploy the app and name what is down, unl
   const { run, change, version } = await withoutFirstHost();
   change("deployment", "db", { status: { availableReplicas: 0 } });
   const { text } = await run("up --timeout 1", 0, { version: "2" });
-  expect(text).toMatch(/warning: host a is off;[^]*warning: Deployment apps\/db lacks pods while a is off/);
+  expect(text).toMatch(/warning: host a is off;[^]*warning: \S+ Deployment apps\/db lacks pods while a is off/);
   expect(version()).toBe("2");
   await run("rollback --timeout 1", 0, { version: "2" });
   expect(version()).toBe("1");
@@ -192,4 +216,24 @@ test("replace refuses a new address while the old machine runs", async () => {
   cluster.put(node("a", "True"));
   expect((await run(`${replace} --yes`, 1, moved)).text).toContain("the host still runs at 192.0.2.11");
   expect(events).toEqual([]);
+});
+
+test("resize --dead restores onto the other hosts, also if an earlier run has removed the node", async () => {
+  const { run, world, events } = await withoutFirstHost();
+  world.isRemoved = true;
+  await run("control-plane resize --dead a --yes", 0, { controlPlane: { hosts: { b: hosts.b, c: hosts.c } } });
+  expect([...new Set(events)]).toEqual([
+    "db has 0 pods",
+    "delete cache-data",
+    "delete db-data",
+    "restore",
+    "db has 1 pods",
+  ]);
+});
+
+test("recover --dead continues with the volumes, once etcd is restored on the new first host", async () => {
+  const { run, events } = await withoutFirstHost();
+  const recovered = { controlPlane: { hosts: { ...hosts, a: { address: recoveredAddress } } } };
+  await run("control-plane recover --dead a,b,c --yes", 0, recovered);
+  expect(events.slice(-3)).toEqual(["db has 0 pods", "restore", "db has 1 pods"]);
 });

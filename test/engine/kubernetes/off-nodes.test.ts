@@ -1,0 +1,64 @@
+import { expect, test } from "vitest";
+import { type Kubectl, KubectlError } from "../../../src/engine/kubernetes/kubectl.ts";
+import { OffNodes } from "../../../src/engine/kubernetes/off-nodes.ts";
+import { tryChanges } from "../../../src/engine/planner/dry-run.ts";
+import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
+
+const metadata = { name: "web", namespace: "apps", labels: { app: "web" } };
+const readiness = (status: string) => ({ conditions: [{ type: "Ready", status }] });
+const pod = (spec: object, status: string) => ({ metadata, spec, status: readiness(status) });
+const [off, ready, failing] = [
+  pod({ nodeName: "a" }, "False"),
+  pod({ nodeName: "b" }, "True"),
+  pod({ nodeName: "b" }, "False"),
+];
+const waitingFor = (claimName: string) => pod({ volumes: [{ persistentVolumeClaim: { claimName } }] }, "False");
+const nodeSelectorTerms = [{ matchExpressions: [{ key: "kubernetes.io/hostname", values: ["a"] }] }];
+const volume = {
+  spec: {
+    claimRef: { namespace: "apps", name: "data" },
+    local: { path: "/data" },
+    nodeAffinity: { required: { nodeSelectorTerms } },
+  },
+  status: { phase: "Bound" },
+};
+const nodes = Object.entries({ a: "Unknown", b: "True" }).map(([name, status]) => ({
+  metadata: { name },
+  status: readiness(status),
+}));
+
+test.each([
+  ["DaemonSet", "lacks only that node's pod", [off, ready], {}, true],
+  ["DaemonSet", "also fails on another node", [off, failing], {}, false],
+  ["DaemonSet", "has no pod on another node", [off], {}, false],
+  ["StatefulSet", "waits for a volume of that node", [waitingFor("data"), ready], {}, true],
+  ["StatefulSet", "waits for another volume", [waitingFor("other"), ready], {}, false],
+  ["StatefulSet", "also fails on another node", [off, failing], {}, false],
+  ["Deployment", "lacks only that node's pod", [off, ready], {}, true],
+  ["Deployment", "also fails on another node", [off, failing], { availableReplicas: 0 }, false],
+  ["Deployment", "still has an old pod", [off, ready, failing], { replicas: 3 }, false],
+])("with a node off, a %s that %s", async (kind, _, pods, counts, isStranded) => {
+  const status = { replicas: 2, updatedReplicas: 2, availableReplicas: 1, desiredNumberScheduled: 2, ...counts };
+  const spec = { replicas: 2, selector: { matchLabels: metadata.labels } };
+  const workload: KubeObject = { apiVersion: "apps/v1", kind, metadata, spec, status };
+  const lists: Record<string, object[]> = { nodes, pods, persistentvolumes: [volume] };
+  const call = ([, what = ""]: readonly string[]) => Promise.resolve(JSON.stringify({ items: lists[what] }));
+  const stranded = await new OffNodes(["a", "b"], () => undefined).stranded({ call }, [workload]);
+  expect(stranded).toEqual(isStranded ? [workload] : []);
+});
+
+test("a webhook that is down blocks only the changes of its own objects", async () => {
+  const live = { apiVersion: "cert-manager.io/v1", kind: "Issuer", metadata, spec: { email: "a" } };
+  const apply: Kubectl["apply"] = (objects) =>
+    objects.length === 0
+      ? Promise.resolve([])
+      : Promise.reject(
+          new KubectlError([
+            'Error from server (InternalError): Internal error occurred: failed calling webhook "webhook.cert-manager.io"',
+          ]),
+        );
+  const tryIssuer = (object: KubeObject) =>
+    tryChanges({ apply } as Kubectl, [{ live, object, dryRun: object }], new Set());
+  expect((await tryIssuer(live)).refusals).toEqual([]);
+  await expect(tryIssuer({ ...live, spec: { email: "b" } })).rejects.toThrow("failed calling webhook");
+});
