@@ -21,6 +21,7 @@ import { deployStack } from "../deploy-stack.ts";
 import { openSession } from "../open-engine.ts";
 import { readOptions } from "../options/options.ts";
 import type { Run } from "../run.ts";
+import { offNodesOf } from "../control-plane/unchanged-hosts.ts";
 
 const send = (message: SupervisorMessage): void => void process.stdout.write(`${JSON.stringify(message)}\n`);
 const nothing = (): undefined => undefined;
@@ -71,6 +72,8 @@ async function superviseRun(
   };
   const session: Session = {
     ...(await openSession(run)),
+    // Pulumi itself fails at a changed step of a host that is off.
+    offNodes: config.controlPlane.mode === "kubeadm" ? offNodesOf(config.controlPlane, run.log) : undefined,
     config: isPartial ? asPartial(request.config) : request.config,
     program: () => deploy(withUnknowns(request.variables) as DeployOptions),
     enforcePolicy: mode === "checks" ? nothing : (objects, log) => enforceUnderPulumi(run, objects, log),

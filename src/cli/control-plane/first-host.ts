@@ -1,5 +1,5 @@
 import { isMap, isScalar } from "yaml";
-import type { Stack } from "../../engine/stack-file/load-stack.ts";
+import { Stack } from "../../engine/stack-file/load-stack.ts";
 import { mapOf, parseYamlDocument } from "../../plan/util/index.ts";
 
 const section = "quorum:controlPlane";
@@ -9,7 +9,7 @@ export function withFirstHost(stack: Stack, firstHost: string): Stack | undefine
   const { source } = stack.options;
   const text = setFirstHost(source.text, source.file, firstHost);
   const values = { ...source.values, [section]: { ...mapOf(source.values[section]), firstHost } };
-  return text === undefined ? undefined : stack.with({ source: { ...source, text, values } });
+  return text === undefined ? undefined : new Stack({ ...stack.options, source: { ...source, text, values } });
 }
 
 /** Sets the key in the text of a stack file, and leaves its comments and its layout as they are. */

@@ -1,5 +1,4 @@
 import type { Config } from "../../config/parse.ts";
-import { HostUnreachable } from "../../engine/hosts/ssh.ts";
 import { ownKubeconfig } from "../../engine/kubernetes/cluster-access.ts";
 import { type Kubectl, systemNamespace } from "../../engine/kubernetes/kubectl.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
@@ -15,6 +14,7 @@ import type { Run } from "../run.ts";
 import { reachCluster } from "../secrets/stack-store.ts";
 import { loginProblems } from "./reach-hosts.ts";
 import type { OperationSettings } from "./run-operation.ts";
+import { Interrupted } from "../../system/errors.ts";
 
 /** The ConfigMap with the hash of the steps that all hosts have last completed. */
 const recordName = "quorum-hosts";
@@ -71,10 +71,7 @@ export async function skipUnchangedHosts(run: Run): Promise<Run> {
   // The Pulumi CLI may have a key that is not known here.
   if (isDirect) for (const failure of failures) log(`warning: ${failure}`);
   log("no host step has changed, so the hosts are skipped");
-  const offNodes = new OffNodes(
-    planControlPlane(controlPlane).hosts.map(({ name }) => name),
-    log,
-  );
+  const offNodes = offNodesOf(controlPlane, log);
   for (const name of await offNodes.read(kubectl))
     log(
       `warning: host ${name} is off; start it, or if it is lost or reinstalled, run npx quorum control-plane replace ${name} --stack ${stack.name}`,
@@ -82,13 +79,18 @@ export async function skipUnchangedHosts(run: Run): Promise<Run> {
   return { ...run, offNodes, stack: isDirect ? withoutSshKey(stack) : stack };
 }
 
+export function offNodesOf(controlPlane: OperationSettings["controlPlane"], log: Run["log"]): OffNodes {
+  const nodes = planControlPlane(controlPlane).hosts.map(({ name }) => name);
+  return new OffNodes(nodes, log);
+}
+
 async function loginFailures(controlPlane: OperationSettings["controlPlane"]): Promise<string[]> {
   try {
     return (await loginProblems({ workspace, controlPlane })).map((problem) => formatProblem(problem));
   } catch (error) {
-    // This machine lacks the file of the key.
-    if (error instanceof HostUnreachable) return [error.message];
-    throw error;
+    if (error instanceof Interrupted) throw error;
+    // This machine lacks the key, or the client.
+    return [(error as Error).message];
   }
 }
 
