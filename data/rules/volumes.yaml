@@ -77,6 +77,27 @@ groups:
             {{ $value | humanizePercentage }} of the volume of {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim
             }} is in use. When it is full, its service cannot write.
           runbook_url: docs/runbooks/volume-full.md
+      # Nothing limits a volume of local-path. It is matched by its own name, as a retained directory may be that of an earlier claim.
+      - alert: PersistentVolumeExceedsClaim
+        expr: |
+          max by (namespace, persistentvolumeclaim, node) (
+            max by (volumename, node) (label_replace(quorum_local_volume_used_bytes, "volumename", "$1", "volume", "(.+)"))
+              * on (volumename) group_left (namespace, persistentvolumeclaim)
+            topk by (volumename) (1, kube_persistentvolumeclaim_info)
+          )
+            / on (namespace, persistentvolumeclaim) group_left ()
+          max by (namespace, persistentvolumeclaim) (kube_persistentvolumeclaim_resource_requests_storage_bytes)
+            > 1
+        for: 5m
+        keep_firing_for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Volume {{ $labels.persistentvolumeclaim }} is larger than its claim
+          description: >-
+            {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} takes {{ $value | humanizePercentage }} of its
+            storageGiB. Nothing keeps it from filling the disk of {{ $labels.node }}.
+          runbook_url: docs/runbooks/volume-full.md
       - alert: PersistentVolumeInodesAlmostFull
         expr: |
           persistentvolumeclaim:inodes_used:ratio > 0.9

@@ -200,3 +200,32 @@ tests:
       - expr: count by (persistentvolumeclaim) (ALERTS{alertstate="firing"})
         eval_time: 2h
         exp_samples: [{ labels: '{persistentvolumeclaim="own"}', value: 2 }]
+  - name: a local volume that outgrows its claim, and a small one beside the retained directory of an earlier claim
+    interval: 1m
+    input_series:
+      - series: quorum_local_volume_used_bytes{job="node-exporter", node="a", claim="apps/db", volume="pvc-1"}
+        values: 900x10 1500x20
+      - series: kube_persistentvolumeclaim_info{namespace="apps", persistentvolumeclaim="db", volumename="pvc-1"}
+        values: 1x30
+      - series: kube_persistentvolumeclaim_resource_requests_storage_bytes{namespace="apps", persistentvolumeclaim="db"}
+        values: 1000x30
+      - series: quorum_local_volume_used_bytes{job="node-exporter", node="a", claim="apps/cache", volume="pvc-2"}
+        values: 900x30
+      - series: kube_persistentvolumeclaim_info{namespace="apps", persistentvolumeclaim="cache", volumename="pvc-2"}
+        values: 1x30
+      - series: kube_persistentvolumeclaim_resource_requests_storage_bytes{namespace="apps", persistentvolumeclaim="cache"}
+        values: 1000x30
+      - series: quorum_local_volume_used_bytes{job="node-exporter", node="a", claim="apps/cache", volume="pvc-old"}
+        values: 5000x30
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: PersistentVolumeExceedsClaim
+        exp_alerts: []
+      - eval_time: 25m
+        alertname: PersistentVolumeExceedsClaim
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: apps, persistentvolumeclaim: db, node: a }
+            exp_annotations:
+              summary: Volume db is larger than its claim
+              description: apps/db takes 150% of its storageGiB. Nothing keeps it from filling the disk of a.
+              runbook_url: docs/runbooks/volume-full.md
