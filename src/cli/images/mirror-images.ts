@@ -1,5 +1,13 @@
+import { etcdJobImages } from "../../plan/control-plane/etcd-jobs/index.ts";
+import { mapValues, withoutKeys } from "../../plan/util/index.ts";
 import { namedImages, requiredImages } from "../../plan/features/index.ts";
-import { type CatalogImage, imageReference } from "../../plan/images/index.ts";
+import {
+  type CatalogImage,
+  catalogRelease,
+  controlPlaneImages,
+  type ImageCatalog,
+  imageReference,
+} from "../../plan/images/index.ts";
 import type { Config } from "../../config/parse.ts";
 import { machinePlatform } from "../../roots/platform.ts";
 import { registryRuns } from "../../local/cluster-project.ts";
@@ -24,7 +32,7 @@ export async function mirrorImages({ stack, log }: Run): Promise<void> {
   const { registry, mirror, archives, builds } = config.images;
   const desired: ImageToPull[] = [
     ...namedImages(await withObjects(config), { ...config.images, builds: Object.keys(builds) }),
-    ...(local || mirror === undefined ? [] : ownParts(config, mirror)),
+    ...(local || mirror === undefined ? [] : ownParts(config, mirror, log)),
   ];
   if (desired.length === 0) return;
   const problems = await copyToMirror(desired, {
@@ -39,14 +47,31 @@ export async function mirrorImages({ stack, log }: Run): Promise<void> {
 }
 
 /** The images in data/images.yaml, whose path on a mirror is derived from their upstream location. */
-function ownParts(config: Config, mirror: string): ImageToPull[] {
-  const { catalog, unavailable } = config.images;
+function ownParts(config: Config, mirror: string, log: Run["log"]): ImageToPull[] {
+  const catalog = catalogOfHosts(config, mirror, log);
   return requiredImages(config)
-    .filter((name) => !unavailable.includes(name))
+    .filter((name) => name in catalog && !config.images.unavailable.includes(name))
     .map((name) => {
       const { image, tag } = catalog[name] as CatalogImage;
       return { written: name, upstream: `${image}:${tag}`, reference: imageReference(catalog, name, mirror) };
     });
+}
+
+/** The catalog for the stack's version of Kubernetes. Only the kubeadm of another version knows its etcd, CoreDNS and pause. */
+function catalogOfHosts(config: Config, mirror: string, log: Run["log"]): ImageCatalog {
+  const { controlPlane } = config;
+  const { catalog } = config.images;
+  if (controlPlane.mode !== "kubeadm" || controlPlane.kubernetesVersion === catalogRelease(catalog)) return catalog;
+  const tag = `v${controlPlane.kubernetesVersion}`;
+  log(
+    `${mirror} also needs the etcd, CoreDNS and pause that "kubeadm config images list" of ${tag} prints; quorum does not copy them`,
+  );
+  const ofPods = [...etcdJobImages(controlPlane), ...requiredImages({ ...config, controlPlane: { mode: "existing" } })];
+  const ofRelease: readonly string[] = controlPlaneImages.filter((name) => name.startsWith("kube-"));
+  const unknown = controlPlaneImages.filter((name) => !ofRelease.includes(name) && !ofPods.includes(name));
+  return mapValues(withoutKeys(catalog, ...unknown), (entry, name) =>
+    ofRelease.includes(name) ? { ...entry, tag } : entry,
+  );
 }
 
 /** Credentials of the stack for a registry; undefined if they are not set, or not known here. */

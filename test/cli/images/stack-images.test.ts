@@ -54,3 +54,32 @@ it("a stack with local hosts that targets another cluster has no mirror, so noth
   await mirrorImages(createRun(options, (line) => output.push(line)));
   expect(output).toEqual([]);
 });
+
+it("a mirror needs the images of the stack's version of Kubernetes, and none of the shipped version", async () => {
+  for (const name of ["docker", "kubectl"]) fakeProgram(name, "exit 1");
+  const mirror = await FakeRegistry.start();
+  onTestFinished(() => mirror.stop());
+  const hosts = { a: { address: "192.0.2.11" } };
+  const config = {
+    "quorum:images": { registry: mirror.host, mirror: mirror.host },
+    "quorum:monitoring": { alertmanager: { unattended: true } },
+    "quorum:controlPlane": {
+      mode: "kubeadm",
+      kubernetesVersion: "1.34.3",
+      clusterName: "shop",
+      ssh: { agent: true },
+      hosts,
+    },
+  };
+  const configFile = join(temporaryDirectory(), "stack.yaml");
+  writeFileSync(configFile, stringify({ config }));
+  const read = loadStack("images", { configFile });
+  for (const name of requiredImages(read).filter((item) => item !== "pause" && item !== "coredns")) {
+    const { repository = "", tag = "" } = parseImage(imageReference(read.images.catalog, name, mirror.host)) ?? {};
+    mirror.image(repository, tag === read.images.catalog["kube-proxy"]?.tag ? "v1.34.3" : tag, [name]);
+  }
+  const options = readOptions("up", ["--stack", "images", "--config-file", configFile], ["stack", "config-file"]);
+  const output: string[] = [];
+  await mirrorImages(createRun(options, (line) => output.push(line)));
+  expect(output).toEqual([expect.stringContaining('"kubeadm config images list" of v1.34.3')]);
+});
