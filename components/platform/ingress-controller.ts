@@ -1,8 +1,16 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { partAccount, partDaemonSet, partDeployment, partMetadata } from "./part-pods.ts";
+import { hostService } from "./host-service.ts";
+import { partAccount, partConfig, partDaemonSet, partDeployment, partMetadata } from "./part-pods.ts";
 import { selectingService, servicePort } from "./part-services.ts";
-import { classLabel, controllerOf, type IngressControllerArgs, selector, traefikPod } from "./traefik-pod.ts";
+import {
+  classLabel,
+  controllerOf,
+  type IngressControllerArgs,
+  startupRouter,
+  selector,
+  traefikPod,
+} from "./traefik-pod.ts";
 import { accountSubjects, grantClusterRole, grantRole } from "./rbac.ts";
 
 export type { IngressControllerArgs } from "./traefik-pod.ts";
@@ -32,11 +40,19 @@ export class IngressController extends pulumi.ComponentResource {
     const onHosts = args.hostAddresses !== undefined;
     const expose = onHosts ? undefined : { ...balancer, port: httpPort };
     const ports = [servicePort("web", httpPort), servicePort("websecure", httpsPort)];
-    const service = selectingService(`${name}-service`, { metadata, expose, ports }, { parent: this });
-    const pods = { ...traefikPod(args, service.metadata.name), metadata, account };
+    // Otherwise the proxies' connections would come from the address of a node.
+    const local = !onHosts && (args.trustedProxies ?? []).length > 0 && { externalTrafficPolicy: "Local" };
+    const service = selectingService(`${name}-service`, { metadata, expose, ports, ...local }, { parent: this });
+    const { priorityClassName } = args;
+    const hosts =
+      args.hostService &&
+      hostService(`${name}-hosts`, { ...args.hostService, metadata, ports, priorityClassName }, { parent: this });
+    const config =
+      args.waitsForRoutes === true ? partConfig(name, metadata, startupRouter, { parent: this }) : undefined;
+    const pods = { ...traefikPod(args, service.metadata.name, { hosts, config }), metadata, account };
     const after = { parent: this, dependsOn: grants };
     const workload = onHosts
-      ? partDaemonSet(name, pods, after)
+      ? partDaemonSet(name, { ...pods, surges: hosts !== undefined }, after)
       : partDeployment(name, { ...pods, replicas: args.replicas ?? 2 }, after);
     this.className = new k8s.networking.v1.IngressClass(
       `${name}-class`,

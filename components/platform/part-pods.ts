@@ -132,6 +132,12 @@ export function partDeployment(
 }
 
 const surging = { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
+const surgingOnNodes = {
+  // kube-proxy gets this time to add the new pod.
+  minReadySeconds: 5,
+  // The new pod of a node that is off counts as surge forever, so a lower limit would stop the rollout.
+  updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: "100%", maxUnavailable: 0 } },
+};
 
 /**
  * Excludes virtual nodes. Fargate or a virtual kubelet creates one per pod, and it can run no other pod: a DaemonSet pod would be pending
@@ -157,7 +163,14 @@ const withHost = {
 /** One pod on every Linux node except for virtual ones, regardless of taints: a component's data matter most for a node with problems. */
 export function partDaemonSet(
   name: string,
-  { pod, ...args }: PartPods,
+  {
+    pod,
+    surges,
+    ...args
+  }: PartPods & {
+    /** Whether a node's new pod is ready before its old one stops. @default false */
+    readonly surges?: boolean;
+  },
   opts: pulumi.CustomResourceOptions,
 ): k8s.apps.v1.DaemonSet {
   const everywhere = {
@@ -171,7 +184,9 @@ export function partDaemonSet(
       metadata: args.metadata,
       spec: {
         revisionHistoryLimit: 5,
-        updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: "10%" } },
+        ...(surges === true
+          ? surgingOnNodes
+          : { updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: "10%" } } }),
         ...templateOf(name, { ...args, pod: { ...everywhere, ...pod } }, opts),
       },
     },

@@ -2,6 +2,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { type IngressPorts, platformParts } from "../../src/plan/catalog/index.ts";
 import { defaultGraceSeconds } from "../../src/plan/ingress/index.ts";
 import { softSpread } from "../../src/plan/objects/index.ts";
+import type { HostService, HostServiceArgs } from "./host-service.ts";
+import { configMapVolume } from "./part-files.ts";
 import { type PartPod, tmpVolume } from "./part-pods.ts";
 import { firstUnprivilegedPort, restrictedPod } from "./restricted.ts";
 
@@ -20,6 +22,12 @@ export interface IngressControllerArgs {
   readonly expose: ExposeArgs;
   /** Addresses of the nodes, to run on each of them at the ports of the host. @default replicas behind a load balancer */
   readonly hostAddresses?: readonly string[] | undefined;
+  /** With `hostAddresses`: a Service takes the place of host ports, so that a new pod can start beside the old one. @default host ports */
+  readonly hostService?: HostServiceArgs | undefined;
+  /** Whether a new pod is only ready once it has read the Ingresses. @default it is ready after five seconds */
+  readonly waitsForRoutes?: boolean | undefined;
+  /** CIDR ranges of the proxies whose `X-Forwarded-*` headers and PROXY protocol are accepted. @default none */
+  readonly trustedProxies?: readonly string[] | undefined;
   /** Whether it serves the Gateway API too, whose CRDs (1.5 or later, standard channel) must then exist. @default false */
   readonly gatewayApi?: boolean;
   /** Seconds between SIGTERM and SIGKILL, 20 or more: open requests get 15 seconds less to finish. @default 45 */
@@ -47,6 +55,31 @@ const exitSeconds = 5;
 /** It responds to probes before it has read any route; earlier requests would get a 404. */
 const readingSeconds = 5;
 
+const configDirectory = "/etc/traefik-quorum";
+const startupPath = "/routes-loaded";
+/**
+ * A router for the startup probe. Its middleware never acts, but refers to a service that the provider of Ingresses always creates. So the
+ * router is invalid, and its path returns 404, until that provider's routes are in use.
+ */
+export const startupRouter = `http:
+  routers:
+    routes-loaded:
+      entryPoints: [traefik]
+      rule: Path("${startupPath}")
+      middlewares: [routes-loaded]
+      service: ping@internal
+  middlewares:
+    routes-loaded:
+      errors: { status: ["599"], service: unavailable-service@kubernetesingressnginx }
+`;
+
+/** Optional objects that the pod uses. */
+interface PodObjects {
+  readonly hosts?: HostService | undefined;
+  /** Name of the ConfigMap with `startupRouter`. */
+  readonly config?: pulumi.Input<string> | undefined;
+}
+
 /** Label that a controller selects its GatewayClass by: every Traefik of a cluster has the same controller name. */
 export const classLabel = "quorum.dev/ingress-namespace";
 
@@ -56,10 +89,15 @@ export function controllerOf(namespace: pulumi.Input<string>): pulumi.Output<str
 }
 
 /** The pod of a Traefik that serves one IngressClass, and optionally one GatewayClass, in the given namespaces. */
-export function traefikPod(args: IngressControllerArgs, service: pulumi.Output<string>): PartPod {
+export function traefikPod(
+  args: IngressControllerArgs,
+  service: pulumi.Output<string>,
+  { hosts, config }: PodObjects = {},
+): PartPod {
   const { httpPort, httpsPort } = args.expose;
   const lowest = Math.min(httpPort, httpsPort);
   const onHosts = args.hostAddresses !== undefined;
+  const hasHostPorts = onHosts && hosts === undefined;
   const ping = { httpGet: { path: "/ping", port: "admin" } };
   return {
     token: true,
@@ -73,18 +111,37 @@ export function traefikPod(args: IngressControllerArgs, service: pulumi.Output<s
         }),
       },
       ...(!onHosts && { topologySpreadConstraints: softSpread(selector) }),
+      ...(hosts && { initContainers: [hosts.initContainer] }),
     },
-    volumes: [tmpVolume(16)],
+    volumes: [tmpVolume(16), ...(config === undefined ? [] : [configMapVolume("config", configDirectory, config)])],
+    otherVolumes: hosts ? [hosts.volume] : [],
     container: {
       name: pods.app,
       image: args.image,
-      args: traefikArgs(args, service),
+      args: [
+        ...traefikArgs(args, hosts?.name ?? service),
+        ...(config === undefined
+          ? []
+          : [`--providers.file.filename=${configDirectory}/config.yaml`, "--providers.file.watch=false"]),
+      ],
       ports: [
-        { name: "web", containerPort: httpPort, protocol: "TCP", ...(onHosts && { hostPort: httpPort }) },
-        { name: "websecure", containerPort: httpsPort, protocol: "TCP", ...(onHosts && { hostPort: httpsPort }) },
+        { name: "web", containerPort: httpPort, protocol: "TCP", ...(hasHostPorts && { hostPort: httpPort }) },
+        { name: "websecure", containerPort: httpsPort, protocol: "TCP", ...(hasHostPorts && { hostPort: httpsPort }) },
         { name: "admin", containerPort: adminPort, protocol: "TCP" },
       ],
-      readinessProbe: { ...ping, initialDelaySeconds: readingSeconds, periodSeconds: 2, failureThreshold: 2 },
+      ...(config !== undefined && {
+        startupProbe: { httpGet: { path: startupPath, port: "admin" }, periodSeconds: 2, failureThreshold: 150 },
+      }),
+      readinessProbe: {
+        ...ping,
+        initialDelaySeconds: readingSeconds,
+        periodSeconds: 2,
+        failureThreshold: 2,
+        // A busy node must not lose its only pod to a slow answer.
+        ...(hosts && { timeoutSeconds: 5 }),
+        // HTTPRoutes are read at the same time as Ingresses, but nothing shows when that has ended.
+        ...(config !== undefined && args.gatewayApi === true && { successThreshold: 3 }),
+      },
       livenessProbe: { ...ping, initialDelaySeconds: readingSeconds, periodSeconds: 10, failureThreshold: 3 },
       resources: {
         requests: { cpu: "50m", memory: "128Mi", "ephemeral-storage": "16Mi" },
@@ -100,6 +157,8 @@ function traefikArgs(
     served,
     expose,
     hostAddresses,
+    hostService,
+    trustedProxies = [],
     gatewayApi,
     gracePeriodSeconds = defaultGraceSeconds,
   }: IngressControllerArgs,
@@ -111,7 +170,12 @@ function traefikArgs(
     `--entryPoints.${name}.transport.lifeCycle.graceTimeOut=${gracePeriodSeconds - drainSeconds - exitSeconds}s`,
     // The timeout would apply to a whole upload or stream.
     `--entryPoints.${name}.transport.respondingTimeouts.readTimeout=0s`,
+    ...(trustedProxies.length === 0 ? [] : ["forwardedHeaders", "proxyProtocol"]).map(
+      (source) => `--entryPoints.${name}.${source}.trustedIPs=${trustedProxies.join(",")}`,
+    ),
   ];
+  // Routes get the addresses of the Service, so that a new host restarts no pod, unless it has some that are not meant for DNS.
+  const published = hostService?.addresses.join() === hostAddresses?.join() ? undefined : hostAddresses;
   const watched = pulumi.all([...Object.values(served), namespace]);
   const ingress = "--providers.kubernetesIngressNGINX";
   const gateway = "--providers.kubernetesGateway";
@@ -139,16 +203,17 @@ function traefikArgs(
     `${ingress}.proxySendTimeout=0`,
     pulumi.interpolate`${ingress}.controllerClass=${controllerOf(namespace)}`,
     pulumi.interpolate`${ingress}.watchNamespaceSelector=kubernetes.io/metadata.name in (${watched.apply((names) => names.join(", "))})`,
-    ...(hostAddresses === undefined
-      ? [pulumi.interpolate`${ingress}.publishService=${namespace}/${service}`]
-      : // The pods of a failed host stay endpoints for a minute: a request goes to the next pod after this time, instead of 60 s.
-        [`${ingress}.publishStatusAddress=${hostAddresses.join(",")}`, `${ingress}.proxyConnectTimeout=3`]),
+    published === undefined
+      ? pulumi.interpolate`${ingress}.publishService=${namespace}/${service}`
+      : `${ingress}.publishStatusAddress=${published.join(",")}`,
+    // The pods of a failed host stay endpoints for a minute: a request goes to the next pod after this time, instead of 60 s.
+    ...(hostAddresses === undefined ? [] : [`${ingress}.proxyConnectTimeout=3`]),
     ...(gatewayApi
       ? [
           `${gateway}=true`,
           pulumi.interpolate`${gateway}.namespaces=${watched.apply((names) => names.join(","))}`,
           pulumi.interpolate`${gateway}.labelSelector=${classLabel}=${namespace}`,
-          ...(hostAddresses?.slice(0, 1).map((address) => `${gateway}.statusAddress.ip=${address}`) ?? [
+          ...(published?.slice(0, 1).map((address) => `${gateway}.statusAddress.ip=${address}`) ?? [
             pulumi.interpolate`${gateway}.statusAddress.service.namespace=${namespace}`,
             pulumi.interpolate`${gateway}.statusAddress.service.name=${service}`,
           ]),

@@ -13,7 +13,7 @@ import { trafficConfigProblems } from "../plan/mesh/routes/index.ts";
 import { logSizingProblems, prometheusProblems } from "../plan/monitoring/sizing/index.ts";
 import { datasourceUid, monitoringProblems } from "../plan/monitoring/index.ts";
 import { ownTargetProblems } from "../plan/monitoring/scrape/index.ts";
-import type { PresentParts } from "../plan/catalog/index.ts";
+import type { HostIngress, PresentParts } from "../plan/catalog/index.ts";
 import { patchProblems } from "../plan/objects/index.ts";
 import {
   classlessClaims,
@@ -48,6 +48,7 @@ export interface Sections extends Omit<
   readonly services: Readonly<Record<string, Service>>;
   readonly jobs: Readonly<Record<string, Job>>;
   readonly namespaces: NamespaceNames;
+  readonly ingress: ParsedSections["ingress"] & Pick<HostIngress, "surges">;
   readonly backup: (Backup & { readonly outbound: NonNullable<Backup["outbound"]> }) | undefined;
   /** As written; `monitoring` has the default of each component's `enabled`. */
   readonly requestedParts: Monitoring;
@@ -57,7 +58,7 @@ export interface Sections extends Omit<
   readonly scrapeJobs: readonly string[];
 }
 
-type Completed = "services" | "jobs" | "namespaces" | "backup" | "monitoring" | "controlPlane";
+type Completed = "services" | "jobs" | "namespaces" | "ingress" | "backup" | "monitoring" | "controlPlane";
 
 /** Inputs of the checks in addition to the sections. */
 export interface CheckContext {

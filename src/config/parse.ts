@@ -227,7 +227,10 @@ function readSections({ raw, ...own }: OwnKeys, stored: StoredConfig, cluster: C
       drill: { ...backup.drill, files: defaultsOf(edition).drillsFiles },
       outbound: backup.outbound ?? anyAddressAt(repositoryPort(backup.repository)),
     },
-    ingress: ingress && completeIngress(ingress, cluster),
+    ingress: ingress && {
+      ...completeIngress(ingress, cluster),
+      ...(ingress.controller === "traefik" && defaultsOf(edition).surgesIngress && { surges: true }),
+    },
     loadBalancer: section("loadBalancer"),
     registry: section("registry"),
     requestedParts: section("monitoring", {}),

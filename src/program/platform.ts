@@ -14,7 +14,7 @@ import { challengeNamespaceRoles, planNetworkPolicies } from "../plan/connection
 import { type AppNamespaceRole, type Call, type NamespaceRole, namespaceRoleOf } from "../plan/calls/index.ts";
 import { partPriorityClass, partsWithIngress } from "../plan/catalog/index.ts";
 import { planSecurity } from "../plan/security/index.ts";
-import { hostPortAddresses, routesOf } from "../plan/ingress/index.ts";
+import { hairpinConnections, hostPortAddresses, hostServiceAddresses, routesOf } from "../plan/ingress/index.ts";
 import { ClusterUi } from "../../components/platform/cluster-ui.ts";
 import { CriticalPods } from "../../components/platform/critical-pods.ts";
 import { GeneratedSecrets } from "../../components/platform/generated-secrets.ts";
@@ -62,10 +62,11 @@ export function createPlatform(context: StackContext): Platform {
     },
     { provider },
   );
+  const allowed = [...connections.connections, ...hairpinConnections(config, connections.connections)];
   const policies = new NetworkPolicies(
     "network-policies",
     {
-      policies: planNetworkPolicies(connections, config.namespaces),
+      policies: planNetworkPolicies({ ...connections, connections: allowed }, config.namespaces),
       namespaces: Object.fromEntries(
         connections.places.map((namespaceRole) => [namespaceRole, namespaces.nameOf(namespaceRole)]),
       ),
@@ -170,6 +171,7 @@ export function createIngressController(
 ): IngressController | undefined {
   const { ingress, services, monitoring } = config;
   if (ingress.controller !== "traefik") return undefined;
+  const addresses = hostServiceAddresses(config);
   return new IngressController(
     "ingress-controller",
     {
@@ -184,6 +186,8 @@ export function createIngressController(
       },
       image: images.thirdParty("traefik"),
       hostAddresses: hostPortAddresses(config),
+      hostService: addresses && { addresses, image: images.thirdParty("node") },
+      waitsForRoutes: ingress.surges,
       gatewayApi: routesOf(services).length > 0,
       priorityClassName: partPriorityClass(config.platform),
     },

@@ -11,7 +11,7 @@ import { alertSilence, backupSilence } from "../plan/monitoring/rules/index.ts";
 import { admissionWarnings } from "../plan/security/index.ts";
 import { serviceHints, workloadWarnings } from "../plan/services/index.ts";
 import { ignoredReplicaWarnings, scheduleWarnings } from "../plan/workloads/index.ts";
-import { ignoredAnnotationWarnings, ingressHints } from "../plan/ingress/index.ts";
+import { hostServiceWarnings, ignoredAnnotationWarnings, ingressHints } from "../plan/ingress/index.ts";
 import { missingAddonWarnings } from "../config/missing-addons.ts";
 import { runnerOf } from "../config/runner.ts";
 import type { StackConfig } from "./load-config.ts";
@@ -30,6 +30,7 @@ export function logWarnings(config: StackConfig): void {
     ...trafficWarnings(config),
     ...proxies.warnings,
     ...ignoredAnnotationWarnings(config),
+    ...hostServiceWarnings(config),
     ...missingAddonWarnings(config),
     ...admissionWarnings(config),
     ...foreignReferenceWarnings(config),

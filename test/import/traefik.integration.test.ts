@@ -1,24 +1,17 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { fetchFromCondaForge } from "../../src/local/toolchain/index.ts";
-import { cacheDir, ensureDir } from "../../src/system/paths.ts";
 import { freePort } from "../support/free-port.ts";
+import { packagedTraefik } from "../support/packaged-traefik.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
 import { translateText } from "./translate-text.ts";
 
-const version = "3.7";
-const program = join(cacheDir, "tools", `traefik-v${version}`, "traefik");
-
 it("Traefik serves the routes of the labels without Docker", async ({ skip }) => {
-  const missing = existsSync(program)
-    ? undefined
-    : await fetchFromCondaForge(["traefik"], version, ["traefik"], ensureDir(dirname(program)));
-  skip(missing !== undefined, missing);
+  const program = await packagedTraefik(skip);
   const app = createServer(({ url = "", headers }, response) => response.end(`${url} ${String(headers["x-shop"])}`));
   await once(app.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void app.close());

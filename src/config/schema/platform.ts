@@ -1,7 +1,22 @@
+import { z } from "zod";
 import { annotations } from "./containers.ts";
 import { pemCertificate } from "./remote-stores.ts";
 import { expose } from "./services.ts";
-import { aliases, integer, text, label, choice, flag, address, mapping, dnsName, fields, localName } from "./shapes.ts";
+import {
+  aliases,
+  allowed,
+  integer,
+  text,
+  label,
+  choice,
+  flag,
+  address,
+  mapping,
+  dnsName,
+  fields,
+  localName,
+  subnet,
+} from "./shapes.ts";
 
 /** Whether the stack configures the whole cluster, or creates nothing outside its own namespaces. */
 export const platformSchema = choice(["owned", "shared"]).default("owned");
@@ -113,6 +128,12 @@ export const ingressSchema = mapping({
     .default(45)
     .describe(
       "Time from SIGTERM until a pod of the stack's controller is killed: open requests, such as uploads and WebSockets, can take that long.",
+    ),
+  trustedProxies: z
+    .array(subnet("173.245.48.0/20"), allowed("a list of IPv4 ranges", "[173.245.48.0/20]"))
+    .optional()
+    .describe(
+      "Ranges of the proxies or load balancers in front of the stack's Traefik, which may pass on the client's address in `X-Forwarded-For` or by the PROXY protocol. Default: none.",
     ),
   expose: mapping({
     httpPort: integer(1, 65535, 80).default(80).describe("Port for HTTP."),

@@ -19,6 +19,10 @@ export {
 } from "./monitoring-parts.ts";
 export { healthPath, pageImage, pagesPaths, pagesServerConfig } from "./pages-server.ts";
 export {
+  addressPublisher,
+  bindsHostPorts,
+  hasHostService,
+  type HostIngress,
   ingressHealthPort,
   type IngressPorts,
   type PlatformInputs,
@@ -26,7 +30,13 @@ export {
   type PlatformRow,
 } from "./platform-parts.ts";
 export * from "./present-parts.ts";
-export { partPriorityClass, type Priority, priorityClasses, priorityClassName, priorityClassOf } from "./priorities.ts";
+export {
+  partPriorityClass,
+  type Priority,
+  priorityClasses,
+  priorityClassName,
+  priorityClassOf,
+} from "./priorities.ts";
 export * from "./scraped-parts.ts";
 export * from "./sign-in.ts";
 export {

@@ -8,11 +8,30 @@ export interface IngressPorts {
   readonly httpsPort: number;
 }
 
+/** Settings of `quorum:ingress` that determine how connections to the hosts reach Traefik. */
+export interface HostIngress {
+  readonly expose?: { readonly hostPorts?: boolean | undefined } | undefined;
+  /** The edition's `surgesIngress`. @default false */
+  readonly surges?: boolean | undefined;
+}
+
+/** Whether Traefik's pods have `hostPort`, which only Pod Security `privileged` allows. */
+export const bindsHostPorts = ({ expose, surges }: HostIngress = {}): boolean =>
+  expose?.hostPorts === true && surges !== true;
+
+/** Whether Traefik gets the hosts' ports through a Service instead. */
+export const hasHostService = ({ expose, surges }: HostIngress = {}): boolean =>
+  expose?.hostPorts === true && surges === true;
+
+/** The pod that writes the hosts' addresses into that Service, which has the same name. */
+export const addressPublisher = part("ingress", "traefik-hosts");
+
 /** Settings of a stack that determine which of these components it has, and which of their ports are exposed. */
 export interface PlatformInputs {
   readonly ingress: {
     readonly controller: "traefik" | "istio" | "existing";
-    readonly expose?: IngressPorts | undefined;
+    readonly expose?: (IngressPorts & HostIngress["expose"]) | undefined;
+    readonly surges?: boolean | undefined;
   };
   readonly ui?: { readonly headlamp: { readonly enabled: boolean; readonly expose?: object | undefined } } | undefined;
   readonly mesh?:

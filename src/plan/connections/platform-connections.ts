@@ -26,7 +26,15 @@ import {
 } from "../platform/index.ts";
 import { stackBackups } from "../workloads/index.ts";
 import { type EtcdJobControlPlane, etcdJobGraph } from "../control-plane/etcd-jobs/index.ts";
-import { ingressGateway, parts, type PlatformInputs, platformParts, type PlatformRow } from "../catalog/index.ts";
+import {
+  addressPublisher,
+  hasHostService,
+  ingressGateway,
+  parts,
+  type PlatformInputs,
+  platformParts,
+  type PlatformRow,
+} from "../catalog/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { type Certified, challengeGraph } from "./challenge-connections.ts";
 import { exporterGraph, type ExporterInputs } from "./exporter-connections.ts";
@@ -64,6 +72,7 @@ const graphsOf: readonly ((settings: PlatformSettings, network: ClusterNetwork) 
   (settings, network) => monitoringGraph(settings, network, controllerOf(settings)),
   (settings) => exporterGraph(settings, controllerOf(settings)),
   catalogGraph,
+  addressPublisherPart,
   (settings) => challengeGraph(settings, controllerOf(settings)),
   meshGraph,
   backupPart,
@@ -105,6 +114,13 @@ export function catalogGraph(
       ];
     }),
   };
+}
+
+/** The pod that writes the addresses of Traefik's Service only connects to the API server. */
+function addressPublisherPart({ ingress }: PlatformSettings, network: ClusterNetwork): Graph {
+  if (ingress.controller !== "traefik" || !hasHostService(ingress)) return emptyGraph;
+  const connections = callsApiServer(addressPublisher, network, "quorum:ingress.expose.hostPorts");
+  return { parties: [addressPublisher], connections };
 }
 
 /** Volume backups and their drills can connect to their repository; in the cluster, a dump only to its database. */

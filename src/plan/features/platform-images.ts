@@ -1,5 +1,5 @@
 import { installsPolicyEnforcer, harborImagePaths, policyEnforcer } from "../platform/index.ts";
-import { platformParts, type PlatformRow } from "../catalog/index.ts";
+import { hasHostService, platformParts, type PlatformRow } from "../catalog/index.ts";
 import { certManagerImages } from "../ingress/index.ts";
 import type { ImageInputs } from "./required-images.ts";
 
@@ -25,7 +25,10 @@ export const platformImages = {
     storage.provisioner === "local-path" ? ["local-path-provisioner", "busybox"] : [],
   mesh: ({ mesh }) => (mesh?.mode === "install" ? istioImages : []),
   kiali: imagesOf(platformParts.kiali),
-  "ingress-controller": imagesOf(platformParts.traefik),
+  "ingress-controller": (config) => [
+    ...imagesOf(platformParts.traefik)(config),
+    ...(hasHostService(config.ingress) ? ["node"] : []),
+  ],
   "cert-manager": ({ ingress }) => (ingress.acme === undefined ? [] : certManagerImages),
   "volume backups": ({ backup }) => (backup === undefined ? [] : ["restic"]),
   "registry (distribution)": imagesOf(platformParts.registry),

@@ -1,7 +1,13 @@
 import { hostStepImages } from "../control-plane/index.ts";
 import type { BalancerSettings } from "../control-plane/layout/index.ts";
 import { type EtcdJobControlPlane, etcdJobImages } from "../control-plane/etcd-jobs/index.ts";
-import { exporterImages, type Exporters, type MonitoringImages, monitoringImages } from "../catalog/index.ts";
+import {
+  exporterImages,
+  type Exporters,
+  type MonitoringImages,
+  monitoringImages,
+  type PlatformInputs,
+} from "../catalog/index.ts";
 import type { EnforcedNetwork } from "../platform/index.ts";
 import { type Mapping, podImages } from "../objects/index.ts";
 import { controlPlaneImages, type ImageCatalog } from "../images/index.ts";
@@ -15,14 +21,12 @@ export interface JobImages extends Slice<JobKeys, "call?" | "image?"> {
 }
 
 /** Settings of a configuration that determine which third-party images it needs. */
-export interface ImageInputs extends Slice<
-  StackKeys,
-  "storage.provisioner" | "ingress.controller" | "ingress.acme?" | "mesh?.mode" | "mesh?.kiali.enabled"
-> {
+export interface ImageInputs extends Slice<StackKeys, "storage.provisioner" | "mesh?.mode" | "mesh?.kiali.enabled"> {
   readonly images: {
     readonly builds: Readonly<Record<string, { readonly digest?: string | undefined }>>;
     readonly catalog?: ImageCatalog | undefined;
   };
+  readonly ingress: PlatformInputs["ingress"] & Slice<StackKeys["ingress"], "acme?">;
   readonly jobs?: Readonly<Record<string, JobImages>> | undefined;
   readonly monitoring: MonitoringImages;
   readonly exporters?: Exporters | undefined;

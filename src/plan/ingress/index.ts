@@ -5,5 +5,11 @@ export * from "./ingress.ts";
 export { ignoredAnnotationWarnings, ignoredProtection } from "./traefik-annotations.ts";
 export { acmeProblems } from "./acme-checks.ts";
 export { certManagerImages, certManagerMetricsPort, certManagerObjects, certManagerValues } from "./cert-manager.ts";
-export { hostPortAddresses, hostPortProblems } from "./host-ports.ts";
+export {
+  hairpinConnections,
+  hostPortAddresses,
+  hostPortProblems,
+  hostServiceAddresses,
+  hostServiceWarnings,
+} from "./host-ports.ts";
 export { type IngressSources, issuersOf, stackIngresses } from "./stack-ingresses.ts";

@@ -25,7 +25,7 @@ export interface IngressConfig {
   readonly services: Readonly<Record<string, CheckedService>>;
   readonly ingress: Slice<
     StackKeys["ingress"],
-    "controller" | "controllerNamespace?" | "controllerNetwork?" | "migrateFrom?"
+    "controller" | "controllerNamespace?" | "controllerNetwork?" | "migrateFrom?" | "trustedProxies?"
   > &
     Slice<StackKeys["ingress"], "annotations?" | "gateway.namespace?" | "gateway.listeners?.{}"> & {
       readonly expose: IngressPorts;
@@ -58,6 +58,7 @@ export function ingressProblems(config: IngressConfig): Problem[] {
   const patterns = patternHosts(config.services);
   return [
     ...controllerProblems(config),
+    ...trustedProxyProblems(config),
     ...entries.flatMap(([name, ingress]) => [
       ...serviceProblems(name, ingress, config),
       ...annotationProblems(
@@ -81,6 +82,20 @@ export function ingressProblems(config: IngressConfig): Problem[] {
 /** Reports each problem of a key only once, even if it applies to several hostnames. */
 function firstOfEach(problems: readonly Problem[]): Problem[] {
   return [...Map.groupBy(problems, ({ key }) => key).values()].flatMap(([first]) => first ?? []);
+}
+
+function trustedProxyProblems({ ingress: { controller, trustedProxies = [] } }: IngressConfig): Problem[] {
+  const problem = (rule: string, fix: string) => [
+    problemAt("quorum:ingress.trustedProxies", { value: `[${trustedProxies.join(", ")}]`, rule, fix }),
+  ];
+  if (trustedProxies.length > 0 && controller !== "traefik")
+    return problem(
+      `it only configures Traefik, and controller is ${controller}`,
+      "remove it, and configure that controller",
+    );
+  return trustedProxies.includes("0.0.0.0/0")
+    ? problem("every client could then choose its own address", "list only the ranges of your proxies")
+    : [];
 }
 
 function controllerProblems({ ingress }: IngressConfig): Problem[] {

@@ -1,12 +1,16 @@
 import { etcdJobNames } from "../control-plane/etcd-jobs/index.ts";
 import { appNamespaceRoles, isAppNamespaceRole, type NamespaceRole } from "../calls/index.ts";
 import {
+  addressPublisher,
+  bindsHostPorts,
   blackboxExporter,
   callsByName,
   cniAgent,
   egressGateway,
   type ExceptedRule,
   type Exporters,
+  hasHostService,
+  type HostIngress,
   istiod,
   partsWith,
   platformParts,
@@ -37,10 +41,7 @@ export interface ExceptionInputs {
   readonly local: boolean;
   /** Whether the stack knows the addresses of its nodes, as it does if it creates them. */
   readonly nodesKnown: boolean;
-  readonly ingress?: {
-    readonly acme?: object | undefined;
-    readonly expose?: { readonly hostPorts?: boolean | undefined };
-  };
+  readonly ingress?: HostIngress & { readonly acme?: object | undefined };
   /** ServiceEntries through which dumps in a mesh reach their repository. */
   readonly backupEntries?: readonly string[];
   readonly exporters?: Exporters | undefined;
@@ -121,6 +122,14 @@ const onHostPorts: Placed = {
   reason: "Traefik listens at ports of the hosts (quorum:ingress.expose.hostPorts)",
 };
 
+const ofAddressPublisher: Placed = {
+  rule: "probes",
+  kind: "Deployment",
+  place: addressPublisher.place,
+  name: addressPublisher.app,
+  reason: "it only writes the status of a Service, and gets no requests",
+};
+
 const certManager = `${certManagerChart.namespace}/${certManagerChart.name}`;
 const ofCertManager: readonly Placed[] = [
   { rule: "probes", kind: "Deployment", name: `${certManager}*`, reason: "it is from cert-manager's chart" },
@@ -189,7 +198,8 @@ export function ownExceptions({
       name,
     })),
     ...(ingress?.acme === undefined ? [] : ofCertManager),
-    ...(ingress?.expose?.hostPorts === true ? [namespace(namespaces.ingress, onHostPorts.reason), onHostPorts] : []),
+    ...(hasHostService(ingress) ? [ofAddressPublisher] : []),
+    ...(bindsHostPorts(ingress) ? [namespace(namespaces.ingress, onHostPorts.reason), onHostPorts] : []),
     ...(exporters?.sites.length ? [publicChecks] : []),
     ...(nodesKnown ? [] : [unknownNodes]),
     ...(local

@@ -1,5 +1,5 @@
 import { isAppNamespaceRole, type NamespaceRole, type PodSecurityLevel } from "../calls/index.ts";
-import { injectionLabels, type MeshMode } from "../catalog/index.ts";
+import { bindsHostPorts, type HostIngress, injectionLabels, type MeshMode } from "../catalog/index.ts";
 import { type EtcdJobControlPlane, etcdJobsOf } from "../control-plane/etcd-jobs/index.ts";
 import { mapOf } from "../util/index.ts";
 import { namespacesWithVolumes, type WorkloadSources } from "../workloads/index.ts";
@@ -35,10 +35,7 @@ export interface NamespaceInputs
   readonly mesh?: MeshMode | undefined;
   readonly controlPlane?: EtcdJobControlPlane | undefined;
   readonly ephemeral?: boolean | undefined;
-  readonly ingress?: {
-    readonly controllerNamespace?: string | undefined;
-    readonly expose?: { readonly hostPorts?: boolean | undefined };
-  };
+  readonly ingress?: HostIngress & { readonly controllerNamespace?: string | undefined };
 }
 
 /** Places whose pods need more than `restricted` allows, and why. */
@@ -82,8 +79,7 @@ export function planNamespaces(inputs: NamespaceInputs, namespaceRoles: readonly
     agents: etcdJobsOf(inputs.controlPlane ?? { mode: "existing" }).backup?.store.claim !== undefined,
   };
   // Even `baseline` forbids host ports.
-  const hasHostPorts = (namespaceRole: NamespaceRole) =>
-    namespaceRole === "ingress" && inputs.ingress?.expose?.hostPorts === true;
+  const hasHostPorts = (namespaceRole: NamespaceRole) => namespaceRole === "ingress" && bindsHostPorts(inputs.ingress);
   return namespaceRoles.map((place) => ({
     place,
     name: namespaces[place],

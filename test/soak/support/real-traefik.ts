@@ -1,15 +1,17 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
+import { writeFileSync } from "node:fs";
 import { createServer, type IncomingMessage, request, type Server as HttpServer, type RequestOptions } from "node:http";
 import type { AddressInfo, Server } from "node:net";
+import { join } from "node:path";
 import { afterAll } from "vitest";
-import { IngressController } from "../../../components/platform/ingress-controller.ts";
+import { IngressController, type IngressControllerArgs } from "../../../components/platform/ingress-controller.ts";
 import { Ingresses, type IngressesArgs } from "../../../components/workload/ingresses.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { freePort } from "../../support/free-port.ts";
 import { record } from "../../support/recorder.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
-const traefik = binaryPath("traefik", "traefik");
 export const namespace = "shop";
 
 const started: (Server | ChildProcess)[] = [];
@@ -37,7 +39,10 @@ type Item = Readonly<Record<string, unknown>>;
 const placeOf = ({ metadata }: Item) => (metadata as { readonly namespace?: string } | undefined)?.namespace;
 
 /** A minimal API server for an ingress controller: lists that never change. */
-function apiServer(lists: Readonly<Record<string, readonly Item[]>>): Promise<number> {
+function apiServer(
+  lists: Readonly<Record<string, readonly Item[]>>,
+  listsAfter: Promise<unknown> = Promise.resolve(),
+): Promise<number> {
   return listen(
     createServer(({ url = "", method }, answer) => {
       const { pathname, searchParams } = new URL(url, "http://localhost");
@@ -47,7 +52,7 @@ function apiServer(lists: Readonly<Record<string, readonly Item[]>>): Promise<nu
       const place = /\/namespaces\/([^/]+)\//.exec(pathname)?.[1];
       const all = method === "GET" ? (lists[pathname.split("/").at(-1) ?? ""] ?? []) : [];
       const items = place === undefined ? all : all.filter((item) => placeOf(item) === place);
-      answer.end(JSON.stringify({ metadata: { resourceVersion: "1" }, items }));
+      void listsAfter.then(() => answer.end(JSON.stringify({ metadata: { resourceVersion: "1" }, items })));
     }),
   );
 }
@@ -70,12 +75,18 @@ interface Served {
   readonly others?: Readonly<Record<string, readonly Item[]>>;
   /** Arguments in addition to those of its pod. */
   readonly flags?: readonly string[];
+  readonly settings?: Partial<IngressControllerArgs>;
+  /** The API server holds back its lists until then. */
+  readonly listsAfter?: Promise<unknown>;
+  /** @default the compiled one */
+  readonly program?: string;
 }
 
 /**
  * Starts the stack's Traefik with its pod's arguments, in front of the objects that the stack creates for its services.
  */
-export async function startTraefik({ services, pods, ports = {}, others = {}, flags = [] }: Served): Promise<Running> {
+export async function startTraefik(served: Served): Promise<Running> {
+  const { services, pods, ports = {}, others = {}, flags = [] } = served;
   const expose = { httpPort: await freePort(), httpsPort: await freePort() };
   const gatewayApi = Object.values(services).some(({ ingress }) => ingress?.api === "HTTPRoute");
   const created = await record(() => {
@@ -85,12 +96,13 @@ export async function startTraefik({ services, pods, ports = {}, others = {}, fl
       image: "traefik",
       expose,
       gatewayApi,
+      ...served.settings,
     });
     new Ingresses("ingress", { namespace, services, gateway: { name: "quorum" }, expose, controller });
   });
   const items = (type: string) => created.ofType(type).map(({ inputs }) => ({ ...inputs }));
   const names = Object.keys(pods);
-  const api = await apiServer({
+  const lists = {
     ...others,
     namespaces: [{ metadata: { name: namespace } }],
     ingressclasses: items(":IngressClass"),
@@ -122,7 +134,13 @@ export async function startTraefik({ services, pods, ports = {}, others = {}, fl
       // As in a cluster, a Service without pods has an empty one.
       return ofPods.length > 0 ? ofPods : [slice(0)];
     }),
-  });
+  };
+  const api = await apiServer(lists, served.listsAfter);
+  const configFile = () => {
+    const file = join(temporaryDirectory(), "config.yaml");
+    writeFileSync(file, (created.get("controller-config").inputs["data"] as { "config.yaml": string })["config.yaml"]);
+    return file;
+  };
   const { spec } = created.get("controller-deployment").inputs as {
     readonly spec: { readonly template: { readonly spec: { readonly containers: { readonly args: string[] }[] } } };
   };
@@ -130,11 +148,12 @@ export async function startTraefik({ services, pods, ports = {}, others = {}, fl
   // As in its pod, but only on loopback, and with another health check port, as its own might be in use here.
   const args = (spec.template.spec.containers[0]?.args ?? [])
     .map((arg) => arg.replace(/(?<=^--entryPoints\.traefik\.address=:)\d+/, String(adminPort)))
+    .map((arg) => arg.replace(/(?<=^--providers\.file\.filename=).+/, configFile))
     .map((arg) => arg.replace("address=:", "address=127.0.0.1:"));
   const providers = ["kubernetesIngressNGINX", ...(gatewayApi ? ["kubernetesGateway"] : [])];
   const endpoints = providers.map((provider) => `--providers.${provider}.endpoint=http://127.0.0.1:${api}`);
   started.push(
-    spawn(traefik, [...args, ...endpoints, ...flags], {
+    spawn(served.program ?? binaryPath("traefik", "traefik"), [...args, ...endpoints, ...flags], {
       stdio: "ignore",
       env: { KUBE_FEATURE_WatchListClient: "false" },
     }),
