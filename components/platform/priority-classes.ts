@@ -1,15 +1,16 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { priorityClasses } from "../../src/plan/catalog/index.ts";
+import { lowPriorityClass, priorityClasses } from "../../src/plan/catalog/index.ts";
 
 /** PriorityClasses for the order of scheduling and preemption. Cluster-wide: only a stack with its own cluster creates them. */
 export class PriorityClasses extends pulumi.ComponentResource {
   /** Names, as outputs that wait for the classes. */
   readonly names: readonly pulumi.Output<string>[];
 
-  constructor(name: string, opts?: pulumi.ComponentResourceOptions) {
+  /** @param hasLowPriority whether `quorum-low` is created too */
+  constructor(name: string, opts?: pulumi.ComponentResourceOptions, hasLowPriority = false) {
     super("quorum:platform:PriorityClasses", name, {}, opts);
-    this.names = priorityClasses.map(
+    this.names = [...priorityClasses, ...(hasLowPriority ? [lowPriorityClass] : [])].map(
       ({ name: className, ...item }) =>
         new k8s.scheduling.v1.PriorityClass(
           `${name}-${className}`,

@@ -24,6 +24,8 @@ export interface SecurityBaselineArgs {
   readonly access: AccessGroups;
   /** Cluster-wide admission policies; undefined if another stack manages the cluster. */
   readonly admission: Omit<AdmissionPoliciesArgs, "stack" | "owner"> | undefined;
+  /** Whether the PriorityClasses include `quorum-low`, for pods that yield to all others. @default false */
+  readonly hasLowPriority?: boolean;
   /** Public key that first-party images must be signed with; undefined: no signatures are required. */
   readonly signatures?: Omit<ImageSignaturesArgs, "stack"> | undefined;
   /** Image pull credentials. */
@@ -48,7 +50,7 @@ export class SecurityBaseline extends pulumi.ComponentResource {
       // Earlier versions had no parent for it, and replacing a namespace would delete everything in it.
       { parent: this, aliases: [{ parent: pulumi.rootStackResource }] },
     );
-    this.priorityClasses = admission && new PriorityClasses(`${name}-priority`, parent);
+    this.priorityClasses = admission && new PriorityClasses(`${name}-priority`, parent, args.hasLowPriority);
     const policies = admission && new AdmissionPolicies(`${name}-admission`, { stack, owner, ...admission }, parent);
     if (signatures !== undefined) new ImageSignatures(`${name}-signatures`, { stack, ...signatures }, parent);
     const clusterWide = [...(policies?.names ?? []), ...(this.priorityClasses?.names ?? [])];

@@ -14,6 +14,7 @@ import { toolPath } from "../local/tools.ts";
 import { join } from "node:path";
 import type { StackContext } from "./context.ts";
 import { checkExistingMesh } from "./existing-mesh.ts";
+import { priorityClassOfPart } from "./monitoring/part-args.ts";
 import type { Platform } from "./platform.ts";
 
 /**
@@ -64,7 +65,7 @@ function createKiali({ stack, config, provider, images }: StackContext, platform
       tls,
       ...(tls && { authoritySecret }),
       expose: mesh.kiali.expose,
-      priorityClassName: partPriorityClass(config.platform),
+      priorityClassName: priorityClassOfPart("kiali", config),
     },
     { provider },
   );

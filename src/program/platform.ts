@@ -27,6 +27,7 @@ import { PullSecret } from "../../components/platform/pull-secrets.ts";
 import { Registry } from "../../components/platform/registry.ts";
 import { SecretCopies } from "../../components/platform/secret-copies.ts";
 import { SecurityBaseline } from "../../components/platform/security-baseline.ts";
+import { defaultsOf } from "../config/schema/editions.ts";
 import { toolPath } from "../local/tools.ts";
 import type { StackContext } from "./context.ts";
 
@@ -57,6 +58,7 @@ export function createPlatform(context: StackContext): Platform {
       stack,
       owner: config.owner,
       ...planSecurity(config, connections.places, images.repository, challengeNamespaceRoles(config).length > 0),
+      hasLowPriority: defaultsOf(config.edition).fitsHosts,
       pull: config.images.pull,
       otherPulls: config.monitoring.metricsServer.enabled || enforced ? { system: "kube-system" } : {},
     },

@@ -128,6 +128,7 @@ test("PriorityClasses are cluster-wide, and none is the default for foreign pods
     [
       ["quorum-batch", 1000, "Never"],
       ["quorum-critical", 1_000_000, "PreemptLowerPriority"],
+      ["quorum-low", -1, "Never"],
       ["quorum-standard", 100_000, "PreemptLowerPriority"],
     ],
   );

@@ -31,6 +31,7 @@ export {
 } from "./platform-parts.ts";
 export * from "./present-parts.ts";
 export {
+  lowPriorityClass,
   partPriorityClass,
   type Priority,
   priorityClasses,

@@ -34,6 +34,14 @@ export function partPriorityClass(platform: "owned" | "shared"): string | undefi
   return platform === "owned" ? priorityClassName("critical") : undefined;
 }
 
+/** The class of dashboards, logs and traces from edition 4 on. It is below 0, so that they also yield to the pods of manifests and charts. */
+export const lowPriorityClass: PriorityClassPlan = {
+  name: "quorum-low",
+  value: -1,
+  preemptionPolicy: "Never",
+  description: "Dashboards, logs and traces: other pods can preempt them.",
+};
+
 /** PriorityClasses of a stack with its own cluster. None is the cluster's default, so other pods are not affected. */
 export const priorityClasses: readonly PriorityClassPlan[] = [
   {

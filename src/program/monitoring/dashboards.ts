@@ -2,7 +2,7 @@ import { grafanaDashboards, shippedRunbooks } from "../../../components/monitori
 import { DashboardsPage } from "../../../components/monitoring/dashboards-page.ts";
 import { Grafana } from "../../../components/monitoring/grafana.ts";
 import { withLayout } from "../../plan/control-plane/balancer/index.ts";
-import { insideUrl, pageImage, partPriorityClass, partTls } from "../../plan/catalog/index.ts";
+import { insideUrl, pageImage, partTls } from "../../plan/catalog/index.ts";
 import { datasourceUids } from "../../plan/monitoring/index.ts";
 import { scrapeJobs, steadyInterval } from "../../plan/monitoring/scrape/index.ts";
 import { seriesPresence } from "../../plan/monitoring/rules/index.ts";
@@ -12,7 +12,7 @@ import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
 import { mapValues } from "../../plan/util/index.ts";
 import { rulesOf } from "./metrics.ts";
-import { partArgs } from "./part-args.ts";
+import { partArgs, priorityClassOfPart } from "./part-args.ts";
 
 /** Creates the dashboards for all metrics. */
 export function createDashboards(context: StackContext, platform: Platform): void {
@@ -52,7 +52,7 @@ function createPage({ config, provider, images, stack }: StackContext, platform:
       },
       runbooks: shippedRunbooks(),
       tls: partTls("dashboards", monitoring),
-      priorityClassName: partPriorityClass(config.platform),
+      priorityClassName: priorityClassOfPart("dashboards", config),
     },
     { provider },
   );

@@ -5,10 +5,10 @@ import { VictoriaLogs } from "../../../components/monitoring/victoria-logs.ts";
 import { Loki } from "../../../components/monitoring/loki.ts";
 import { logSizing, logSizingProblems, logSizingText, streamsOf } from "../../plan/monitoring/sizing/index.ts";
 import { logStores } from "../../plan/monitoring/logs/index.ts";
-import { partPriorityClass, partTls } from "../../plan/catalog/index.ts";
+import { partTls } from "../../plan/catalog/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
-import { partArgs } from "./part-args.ts";
+import { partArgs, priorityClassOfPart } from "./part-args.ts";
 
 /** Logs of pods and nodes, and events of the cluster. */
 export function createLogs(context: StackContext, platform: Platform): void {
@@ -32,12 +32,14 @@ export function createLogs(context: StackContext, platform: Platform): void {
     lokiNamespace: config.namespaces.monitoring,
     stores: logStores(config.monitoring),
     redact: collector.redact,
-    priorityClassName: partPriorityClass(config.platform),
   };
-  const tls = (name: "logAgent" | "eventCollector") => ({ tls: partTls(name, config.monitoring) });
+  const ofPart = (name: "logAgent" | "eventCollector") => ({
+    tls: partTls(name, config.monitoring),
+    priorityClassName: priorityClassOfPart(name, config),
+  });
   const namespace = platform.nameOf("monitoring");
   const agents = platform.nameOf("agents");
   const onNodes = { dockerLogs: config.cluster?.dockerLogs, readsOnly: config.cluster?.platform === "gke-autopilot" };
-  new LogAgent("otel-agent", { ...args, ...tls("logAgent"), ...onNodes, namespace: agents }, { provider });
-  new EventCollector("otel-events", { ...args, ...tls("eventCollector"), namespace }, { provider });
+  new LogAgent("otel-agent", { ...args, ...ofPart("logAgent"), ...onNodes, namespace: agents }, { provider });
+  new EventCollector("otel-events", { ...args, ...ofPart("eventCollector"), namespace }, { provider });
 }

@@ -1,6 +1,34 @@
-import { partPriorityClass, parts, partTls, type PartWith } from "../../plan/catalog/index.ts";
+import { defaultsOf } from "../../config/schema/editions.ts";
+import {
+  lowPriorityClass,
+  type PartName,
+  partPriorityClass,
+  parts,
+  partTls,
+  type PartWith,
+} from "../../plan/catalog/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
+
+/** Dashboards, logs and traces. The log agent is not among them, as it could not move to a node with room. */
+const yieldingParts: readonly (PartName | "kiali")[] = [
+  "dashboards",
+  "grafana",
+  "kiali",
+  "loki",
+  "victoriaLogs",
+  "eventCollector",
+  "gateway",
+  "zipkin",
+];
+
+export function priorityClassOfPart(
+  part: PartName | "kiali",
+  { edition, platform }: StackContext["config"],
+): string | undefined {
+  const yields = platform === "owned" && defaultsOf(edition).fitsHosts && yieldingParts.includes(part);
+  return yields ? lowPriorityClass.name : partPriorityClass(platform);
+}
 
 /** The arguments that components of the monitoring have in common, from their row of `parts`. */
 export function partArgs(part: PartWith<"tls">, { config, images }: StackContext, platform: Platform) {
@@ -8,7 +36,7 @@ export function partArgs(part: PartWith<"tls">, { config, images }: StackContext
     namespace: platform.nameOf(parts[part].pods.place),
     image: images.thirdParty(parts[part].images[0]),
     tls: partTls(part, config.monitoring),
-    priorityClassName: partPriorityClass(config.platform),
+    priorityClassName: priorityClassOfPart(part, config),
     storageClassName: platform.storageClassName,
   };
 }

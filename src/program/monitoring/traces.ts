@@ -1,13 +1,12 @@
 import { TraceGateway } from "../../../components/monitoring/trace-gateway.ts";
 import { Zipkin } from "../../../components/monitoring/zipkin.ts";
-import { partPriorityClass } from "../../plan/catalog/index.ts";
 import { scrapesGateway } from "../../plan/monitoring/existing/index.ts";
 import { linesOfTrace, type MetricsStore } from "../../plan/monitoring/logs/index.ts";
 import type { ProbeArgs } from "../../plan/services/index.ts";
 import { stackUrls } from "../../plan/urls/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
-import { partArgs } from "./part-args.ts";
+import { partArgs, priorityClassOfPart } from "./part-args.ts";
 
 /** Creates the trace storage, and the gateway that receives the applications' traces and logs. */
 export function createTraces(context: StackContext, platform: Platform): void {
@@ -20,7 +19,7 @@ export function createTraces(context: StackContext, platform: Platform): void {
       namespace: platform.nameOf("monitoring"),
       image: images.thirdParty("zipkin"),
       logsUrl: logsUrl && linesOfTrace(logsUrl),
-      priorityClassName: partPriorityClass(config.platform),
+      priorityClassName: priorityClassOfPart("zipkin", config),
     };
     new Zipkin("zipkin", args, { provider });
   }
