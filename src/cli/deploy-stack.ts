@@ -1,5 +1,6 @@
 import type { Engine, UpOptions } from "../engine/engine.ts";
 import { warnOfQuietFaults } from "./app/quiet-faults.ts";
+import { checkCapacity } from "./control-plane/check-capacity.ts";
 import { pinTags } from "./images/pin-tags.ts";
 import { chooseCluster } from "./options/choose-cluster.ts";
 import type { Options } from "./options/options.ts";
@@ -74,6 +75,9 @@ export function deployStack(run: Run, app: AppSource, hooks: DeployHooks = {}): 
     isCommand && upOptions.expectsNoChange !== true && needsHosts !== true && skipUnchangedHosts,
     isCommand && upOptions.expectsNoChange !== true && steps.checkHosts,
     listsHosts !== true && steps.printHostDifferences,
+    // A rollback or the repair of a host must not be refused.
+    (app.from === "checkout" || app.from === "images") &&
+      ((current: Run) => checkCapacity(current, current.hosts === undefined ? "nodes" : "ssh")),
     beforeApply ?? false,
     (current: Run) => steps.apply(current, upOptions, { openDevEngine, pulumiUp }),
     afterApply ?? false,

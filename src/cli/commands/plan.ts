@@ -15,6 +15,9 @@ import { clusterWarnings } from "../../plan/cluster/index.ts";
 import { policyEnforcerWarnings } from "../../plan/platform/index.ts";
 import type { ControlPlanePlan } from "../../plan/control-plane/layout/index.ts";
 import { refuse } from "../../plan/util/index.ts";
+import { capacityTable } from "../../plan/capacity/index.ts";
+import { hostServiceWarnings } from "../../plan/ingress/index.ts";
+import { capacityOf, reportCapacity } from "../control-plane/check-capacity.ts";
 import { queryStack, clusterJson } from "../control-plane/query-cluster.ts";
 import { stackOnHosts } from "../control-plane/stack-on-hosts.ts";
 import { missingAddonWarnings } from "../../config/missing-addons.ts";
@@ -79,11 +82,21 @@ export async function plan(argv: string[]): Promise<number> {
     const onHosts = await stackOnHosts(config, cluster && (await kubectlFor(config, stack)));
     // Charts are only rendered if they may provide something that is missing.
     const missing = missingAddonWarnings(config).length > 0 ? missingAddonWarnings(await withObjects(config)) : [];
+    const run = { stack: loaded, log: printToStderr };
+    const capacity = await capacityOf(run, options.offline === true ? "file" : "nodes");
+    const shown = { ...onHosts, capacity: capacity && capacityTable(capacity, format) };
     const page = () =>
-      formatPlan(livePlan, format, planConnections(withLayout(config)), controlPlane.ssh.port, clusterStatus, onHosts);
-    const document = () => ({ ...livePlan, ...onHosts, ...(cluster && { cluster: clusterJson(cluster) }) });
-    for (const warning of [...policyEnforcerWarnings(controlPlane), ...missing]) printToStderr(`warning: ${warning}`);
+      formatPlan(livePlan, format, planConnections(withLayout(config)), controlPlane.ssh.port, clusterStatus, shown);
+    const document = () => ({
+      ...livePlan,
+      ...onHosts,
+      capacity: capacity?.rows,
+      ...(cluster && { cluster: clusterJson(cluster) }),
+    });
+    for (const warning of [...policyEnforcerWarnings(controlPlane), ...hostServiceWarnings(config), ...missing])
+      printToStderr(`warning: ${warning}`);
     printLine(json ? JSON.stringify(document(), null, 2) : page().trimEnd());
+    reportCapacity(run, capacity);
     return 0;
   }
   const before = await planAt(base, options);

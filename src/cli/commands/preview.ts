@@ -1,4 +1,5 @@
 import { driftLines } from "../../plan/control-plane/index.ts";
+import { checkCapacity } from "../control-plane/check-capacity.ts";
 import { queryStack, clusterJson } from "../control-plane/query-cluster.ts";
 import { appOf, resolveApp } from "../deploy-stack.ts";
 import { previewPins } from "../images/pin-tags.ts";
@@ -20,10 +21,19 @@ export async function preview(argv: string[]): Promise<number> {
   const log = options.json ? printToStderr : printLine;
   using _progress = showProgress(options);
   const run = await resolveApp(createRun(options, log, log), appOf(options));
-  await runSteps(run, [previewPins, previewCheckout, printEngine, previewSecrets, skipUnchangedHosts, printChanges]);
+  await runSteps(run, [
+    previewPins,
+    previewCheckout,
+    printEngine,
+    previewSecrets,
+    skipUnchangedHosts,
+    previewCapacity,
+    printChanges,
+  ]);
   return 0;
 }
 
+const previewCapacity = (run: Run): Promise<void> => checkCapacity(run, "nodes");
 const previewSecrets = (run: Run): Promise<Run> => chooseSecrets(run, { mayHide: true });
 
 async function printChanges(run: Run): Promise<void> {

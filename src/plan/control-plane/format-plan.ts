@@ -11,6 +11,10 @@ import { recoveryItems } from "./site.ts";
 
 export type { PlanFormat } from "../util/index.ts";
 
+const unknownSizes =
+  "This is without the stack's pods and volumes. To compare those with new servers, set cpus, memoryMiB and diskGiB of each host.";
+const onlyIpv4 = "Remove the AAAA records of these names: the ingress does not answer over IPv6.";
+
 /**
  * A readable plan for a terminal or a pull request.
  *
@@ -113,7 +117,9 @@ export function formatPlan(
           sizeOf(need.allocatable),
         ]),
       ),
+      ...(onHosts.capacity === undefined ? [unknownSizes] : []),
     ],
+    ...(onHosts.capacity === undefined ? [] : [[heading("Requests of the stack"), onHosts.capacity]]),
     [
       heading("Firewall rules"),
       table(
@@ -135,7 +141,15 @@ export function formatPlan(
           ]
         : []),
     ],
-    ...(records.length === 0 ? [] : [[heading("DNS records"), table(["name", "an A record for each of"], records)]]),
+    ...(records.length === 0
+      ? []
+      : [
+          [
+            heading("DNS records"),
+            table(["name", "an A record for each of"], records),
+            ...(ingressPorts.length > 0 ? [onlyIpv4] : []),
+          ],
+        ]),
     [
       heading("Hardening"),
       table(

@@ -5,6 +5,8 @@ import { isPrivateAddress, parseAddress } from "../util/index.ts";
 export interface StackOnHosts {
   /** Ports at which every node serves the ingress. */
   readonly ingressPorts: readonly number[];
+  /** The table that compares its requests with the hosts; undefined if their sizes are unknown. */
+  readonly capacity?: string | undefined;
   readonly hostnames: readonly string[];
   /** Claims whose data is on the disk of one host, which is unknown until a pod has used them. */
   readonly volumes: readonly { readonly claim: string; readonly host?: string | undefined }[];

@@ -11,6 +11,7 @@ export {
   kubeletDocument,
   kubeletPatch,
   protectsKernel,
+  reservedByHand,
   reservedLines,
   shutdownLines,
 } from "./kubelet-config.ts";

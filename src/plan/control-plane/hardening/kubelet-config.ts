@@ -90,13 +90,18 @@ const reservedKeys = ["kubeReserved", "systemReserved", "evictionHard"];
 /** PIDs that are reserved for the system. */
 const systemPids = 1000;
 
+/** A host's kubelet settings, if they have a reservation. If any is set by hand, all of them are. */
+export function reservedByHand(settings: KubeadmSettings, host: PlannedHost): Record<string, unknown> | undefined {
+  const given = { ...settings.kubelet, ...host.kubelet };
+  return reservedKeys.some((key) => key in given) ? given : undefined;
+}
+
 /** Lines that write a host's reserved resources, by the configured size of the machine or else by the measured one. */
 export function reservedLines(settings: KubeadmSettings, host: PlannedHost, directory: string): string[] {
   const path = `${directory}/kubeletconfigurationreserved+merge.yaml`;
   const { cpus, memoryMiB } = settings.hosts[host.name] ?? {};
-  const given = { ...settings.kubelet, ...host.kubelet };
-  // If any reservation is set by hand, all of them are. A local host shares its machine, so measured values would be wrong.
-  if (settings.local || reservedKeys.some((key) => key in given)) return [`rm -f ${path}`];
+  // A local host shares its machine, so measured values would be wrong.
+  if (settings.local || reservedByHand(settings, host) !== undefined) return [`rm -f ${path}`];
   if (cpus !== undefined && memoryMiB !== undefined) {
     return [putFile(path, "644", reservedText(cpus, memoryMiB))];
   }

@@ -1,0 +1,3 @@
+export { type Capacity, capacityTable, compareCapacity } from "./capacity.ts";
+export { hostRooms, type Machine } from "./host-room.ts";
+export { stackRequests } from "./stack-requests.ts";
