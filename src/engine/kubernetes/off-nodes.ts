@@ -1,3 +1,4 @@
+import { lowPriorityClass } from "../../plan/catalog/index.ts";
 import { list, mapOf } from "../../plan/util/index.ts";
 import { annotationsOf, podSpecOf, servingKinds, specOf, statusOf, trueCondition } from "./live-fields.ts";
 import { nodeVolumes } from "./local-volumes.ts";
@@ -44,8 +45,10 @@ export class OffNodes {
     const stranded = candidates.filter((object) => {
       if (object.kind === "APIService") return pods.some((pod) => isOff(pod) && serves(pod, object));
       const own = pods.filter((pod) => selects(object, pod));
-      // The other nodes may have no room for the replacement of an evicted pod.
-      const lacksRoom = (pod: KubeObject): boolean => conditionOf(pod, "PodScheduled") === "False" && own.some(isReady);
+      // The other nodes may have no room for the replacement of an evicted pod, or for a pod that has yielded to one.
+      const lacksRoom = (pod: KubeObject): boolean =>
+        conditionOf(pod, "PodScheduled") === "False" &&
+        (own.some(isReady) || specOf(pod)["priorityClassName"] === lowPriorityClass.name);
       const missing = own.filter((pod) => isOff(pod) || lacksRoom(pod));
       const others = own.filter((pod) => !missing.includes(pod));
       return missing.length > 0 && observed(object) && isOtherwiseReady(object, missing, others);

@@ -13,6 +13,14 @@ const [off, ready, failing] = [
   pod({ nodeName: "b" }, "False"),
 ];
 const waitingFor = (claimName: string) => pod({ volumes: [{ persistentVolumeClaim: { claimName } }] }, "False");
+const withoutRoom = (priorityClassName: string) => {
+  const pending = {
+    metadata,
+    spec: { priorityClassName },
+    status: { conditions: [{ type: "PodScheduled", status: "False" }] },
+  };
+  return [pending, { ...pending }];
+};
 const nodeSelectorTerms = [{ matchExpressions: [{ key: "kubernetes.io/hostname", values: ["a"] }] }];
 const volume = {
   spec: {
@@ -37,6 +45,8 @@ test.each([
   ["Deployment", "lacks only that node's pod", [off, ready], {}, true],
   ["Deployment", "also fails on another node", [off, failing], { availableReplicas: 0 }, false],
   ["Deployment", "still has an old pod", [off, ready, failing], { replicas: 3 }, false],
+  ["Deployment", "has yielded its room", withoutRoom("quorum-low"), { availableReplicas: 0 }, true],
+  ["Deployment", "of the app has no room at all", withoutRoom("quorum-standard"), { availableReplicas: 0 }, false],
 ])("with a node off, a %s that %s", async (kind, _, pods, counts, isStranded) => {
   const status = { replicas: 2, updatedReplicas: 2, availableReplicas: 1, desiredNumberScheduled: 2, ...counts };
   const spec = { replicas: 2, selector: { matchLabels: metadata.labels } };
