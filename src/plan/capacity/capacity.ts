@@ -1,6 +1,6 @@
-import { list, type PlanFormat, planTable, type Problem, problemAt } from "../util/index.ts";
+import { list, type PlanFormat, planTable, type Problem, problemAt, sum } from "../util/index.ts";
 import type { HostRoom } from "./host-room.ts";
-import { type Requests, sum } from "./requests.ts";
+import type { Requests } from "./requests.ts";
 import type { StackRequests, WorkloadRequests } from "./stack-requests.ts";
 
 interface Amounts {

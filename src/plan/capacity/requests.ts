@@ -1,13 +1,11 @@
 import { parseQuantity } from "../objects/index.ts";
-import { mapOf } from "../util/index.ts";
+import { mapOf, sum } from "../util/index.ts";
 
 /** What the scheduler compares. */
 export interface Requests {
   readonly cpuMillis: number;
   readonly memoryMiB: number;
 }
-
-export const sum = (amounts: readonly number[]): number => amounts.reduce((total, amount) => total + amount, 0);
 
 export const eachResource = (amountOf: (resource: keyof Requests) => number): Requests => ({
   cpuMillis: amountOf("cpuMillis"),
