@@ -162,8 +162,8 @@ config:
     network:
       podSubnet: 10.244.0.0/16
       serviceSubnet: 10.96.0.0/16
-      # An overlay: the hosts need no common layer-2 network.
-      plugin: flannel
+      # An encrypted overlay: the hosts need no common layer-2 network.
+      plugin: wireguard
   # Policy violations stop `up`.
   quorum:policy:
     enforcement: mandatory

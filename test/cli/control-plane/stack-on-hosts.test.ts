@@ -18,7 +18,7 @@ async function page(...items: object[]) {
 test("the plan lists the ports to open, and DNS records with the public addresses", async () => {
   const text = await page();
   expect(text).toMatch(/80, 443 +TCP +all nodes +anywhere/);
-  expect(text).toMatch(/8472 +UDP +all hosts +all hosts/);
+  expect(text).toMatch(/51830 +UDP +all hosts +all hosts/);
   for (const name of ["k8s", "pay", "grafana"])
     expect(text).toMatch(new RegExp(`${name}.example.com +203.0.113.11, 192.0.2.12, 192.0.2.13`));
 });
