@@ -1,49 +1,89 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
 import { seriesOf } from "../data/rules/other-programs.ts";
 import { existingHosts, stopHost } from "../../src/local/hosts.ts";
-import { binaryPath, runsPackaged } from "../../src/local/toolchain/index.ts";
-import { shellQuote } from "../../src/plan/util/index.ts";
-import { packageRoot } from "../../src/system/paths.ts";
+import { runsPackaged } from "../../src/local/toolchain/index.ts";
 import { eventually, succeed } from "../e2e/support/quorum.ts";
-import { file, Internet, withRouter } from "../e2e/support/rented/internet.ts";
+import { Internet, internet as routerAddress } from "../e2e/support/rented/internet.ts";
 import { RentedServer } from "../e2e/support/rented/servers.ts";
 import { packageArchive } from "../support/package-archive.ts";
-import { smallApp, UserRepository } from "../support/user-repository.ts";
-import { prodSecrets, prodStack, provideImages } from "./support/prod-stack.ts";
+import { failedVisits, openPorts, openRequest, packetsBetween } from "./support/from-router.ts";
+import { provideImages } from "./support/prod-stack.ts";
+import { guide, ServerOwner } from "./support/server-owner.ts";
 
-const page = readFileSync(join(packageRoot, "docs/guides/rented-servers.md"), "utf8");
-const [keygen = "", pin = "", plan = "", up = "", restore = ""] = [...page.matchAll(/```sh\n([^`]*)\n```/g)].map(
-  ([, block]) => block,
-);
-
+const { plan, up, restore, replace } = guide;
 const internet = new Internet();
+const hosts = ["cp-a", "cp-b", "cp-c"];
 const servers = [1, 2, 3].map((number) => new RentedServer(number));
-let shop: UserRepository;
+const serverOf = (host: string) => servers[hosts.indexOf(host)] ?? expect.fail(`there is no host ${host}`);
+const without = (server: RentedServer) => servers.filter((other) => other !== server);
+let shop: ServerOwner;
 let urls: string[] = [];
 
-/** Runs commands in the user's repository, on a machine that reaches the servers. */
-const typed = (lines: string) => {
-  const settings = [`SSH_AUTH_SOCK=${file("agent.sock")}`, `NODE_EXTRA_CA_CERTS=${file("site.crt")}`];
-  return shop.shell(["nsenter", ...withRouter("env", ...settings, "bash", "-ec", lines)].map(shellQuote).join(" "));
-};
-const kubectl = (args: string) =>
-  typed(`${binaryPath("kubernetes", "kubectl")} --kubeconfig .quorum/prod.kubeconfig ${args}`);
-/** A client that trusts only Pebble. */
-const curl = (args: string) =>
-  typed(
-    `curl -sS --fail-with-body --connect-timeout 8 --max-time 20 --cacert ${file("pebble.crt")} --capath /nonexistent ${args}`,
-  );
+const typed = (lines: string) => shop.typed(lines);
+const kubectl = (args: string) => shop.kubectl(args);
+const curl = (args: string) => shop.curl(args);
 const query = (expression: string) =>
   kubectl(`exec -n monitoring prometheus-0 -- promtool query instant http://localhost:9090 '${expression}'`);
+const hostOf = (app: string) => kubectl(`get pods -n apps -l app=${app} -o jsonpath={.items[0].spec.nodeName}`);
+const publicPorts = { ipv4: [22, 80, 443, 6443], ipv6: [22, 6443] };
+
+async function expectFailover(): Promise<void> {
+  await eventually("a failed node", 180, async () => (await kubectl("get nodes")).includes("NotReady") || undefined);
+  // Less than the five minutes after which its pods are replaced.
+  await eventually("ten answers in a row", 150, async () => {
+    for (const url of urls) await curl(`--fail-early '${url}?[1-10]'`);
+    return true;
+  });
+}
+
+async function expectServing(server: RentedServer): Promise<void> {
+  await eventually("its pods", 600, async () => {
+    for (const url of urls) await curl(`--connect-to ::${server.address}: ${url}`);
+    const pods = await kubectl(
+      "get pods -A -l '!job-name' --field-selector status.phase!=Failed,status.phase!=Succeeded -o jsonpath='{.items[*].status.conditions[?(@.type==\"Ready\")].status}'",
+    );
+    return !pods.includes("False") || undefined;
+  });
+}
+
+async function whileOff(server: RentedServer, work?: () => Promise<void>): Promise<void> {
+  await server.powerOff();
+  try {
+    await expectFailover();
+    await work?.();
+  } finally {
+    await server.powerOn();
+  }
+  await expectServing(server);
+}
+
+/** The shop has two pods, so the requests of at least one server cross to another. */
+async function expectEncryption(): Promise<void> {
+  const inPlainText = (text: string) => serverOf("cp-a").trySsh(`echo ${text} >/dev/udp/${serverOf("cp-b").address}/9`);
+  const packets = await packetsBetween(servers, async () => {
+    await inPlainText("before-the-visits");
+    for (const { address } of [...servers, ...servers]) {
+      const cookie = `session=private-cookie-${"x".repeat(9000)}`;
+      expect(
+        await curl(`--connect-to ::${address}: -H 'Cookie: ${cookie}' https://shop.example.com/large`),
+      ).toHaveLength(100_000);
+    }
+    await inPlainText("after-the-visits");
+    await sleep(2000);
+  });
+  expect([...new Set(packets.match(/(before|after)-the-visits|private-cookie/g))]).toEqual([
+    "before-the-visits",
+    "after-the-visits",
+  ]);
+}
 
 // The stack file names the shipped Kubernetes, which conda-forge does not have: run it with QUORUM_COMPILE=1.
 describe.skipIf(runsPackaged())("Pulumi.prod.yaml on three new servers, by the guide", () => {
   const stopped = existingHosts();
 
   beforeAll(async () => {
-    shop = new UserRepository("shop", smallApp("hello", 8080));
+    shop = new ServerOwner();
     // Two cores cannot run both clusters.
     for (const name of stopped) await stopHost(name);
     const unavailable = await provideImages();
@@ -51,13 +91,7 @@ describe.skipIf(runsPackaged())("Pulumi.prod.yaml on three new servers, by the g
     await internet.start();
     await internet.startAccounts();
     for (const server of servers) await server.create();
-    await typed("npx --no quorum init --local");
-    const recipient = /age1\w+/.exec(await typed(keygen))?.[0] ?? "";
-    shop.write({
-      "Pulumi.prod.yaml": prodStack(servers, recipient, unavailable),
-      ".quorum/secrets.prod.yaml": prodSecrets,
-    });
-    await typed(pin);
+    await shop.writeStack(servers, unavailable);
   }, 3_600_000);
 
   afterAll(async () => {
@@ -75,10 +109,7 @@ describe.skipIf(runsPackaged())("Pulumi.prod.yaml on three new servers, by the g
 
   test("with the plan's records, one up serves every URL over HTTPS at every server", async () => {
     onTestFailed(async () => console.error(await kubectl("get pods -A -o wide")));
-    const records = [...(await typed(plan)).matchAll(/^ +(\S+\.example\.com) +([\d., ]+)/gm)];
-    internet.setRecords(
-      Object.fromEntries(records.map(([, name = "", addresses = ""]) => [name, addresses.split(", ")])),
-    );
+    internet.setRecords(await shop.records());
     const output = await typed(up);
     console.log(output);
     urls = [...output.matchAll(/^urls\.\S+ +(\S+)$/gm)].map(([, url = ""]) => url);
@@ -94,7 +125,7 @@ describe.skipIf(runsPackaged())("Pulumi.prod.yaml on three new servers, by the g
 
   test("the database comes back from its backup, and the plan names its host", async () => {
     expect(await typed(restore)).toMatch(/count \n-+\n +1000\n/);
-    const host = await kubectl("get pods -n apps -l app=db -o jsonpath={.items[0].spec.nodeName}");
+    const host = await hostOf("db");
     expect(await typed(plan)).toMatch(new RegExp(`^ +${host} .* apps/\\S*db`, "m"));
   });
 
@@ -106,34 +137,100 @@ describe.skipIf(runsPackaged())("Pulumi.prod.yaml on three new servers, by the g
         interval: 5000,
       })
       .toContain("svca-tls");
+    await expect
+      .poll(() => query("database:up:max == 1"), { timeout: 180_000, interval: 5000 })
+      .toContain('service="db"');
+    await expect.poll(() => query("count(site:up:bool == 1)"), { timeout: 180_000, interval: 5000 }).toContain("=> 6 ");
     for (const { selector } of seriesOf("cert-manager")) expect(await query(selector), selector).toContain("svca-tls");
     await expect
       .poll(() => internet.notifications.join("\n"), { timeout: 180_000 })
       .toMatch(/^\/heartbeat .*Watchdog/m);
   });
 
-  test.each(servers)("with $name off, the app and the API answer; it returns by itself", async (server) => {
-    await server.powerOff();
-    try {
-      await eventually(
-        "a failed node",
-        180,
-        async () => (await kubectl("get nodes")).includes("NotReady") || undefined,
-      );
-      // Less than the five minutes after which its pods are replaced.
-      await eventually("ten answers in a row", 150, async () => {
-        for (const url of urls) await curl(`--fail-early '${url}?[1-10]'`);
-        return true;
-      });
-    } finally {
-      await server.powerOn();
+  test("strangers reach only SSH, the sites and the API, and the app sees their address", async () => {
+    for (const server of servers) {
+      expect(await openPorts(server)).toEqual(publicPorts);
+      const forged = `--connect-to ::${server.address}: -H 'X-Forwarded-For: 192.0.2.1'`;
+      expect(await curl(`${forged} https://shop.example.com`)).toBe(`first ${routerAddress}`);
     }
-    await eventually("its pods", 600, async () => {
-      for (const url of urls) await curl(`--connect-to ::${server.address}: ${url}`);
-      const pods = await kubectl(
-        "get pods -A -l '!job-name' -o jsonpath='{.items[*].status.conditions[?(@.type==\"Ready\")].status}'",
-      );
-      return !pods.includes("False") || undefined;
-    });
   });
+
+  test("no cookie is readable between the servers, and large requests and answers arrive", expectEncryption);
+
+  test("a pod reaches no pod that it does not call, on any server", async () => {
+    const addresses = await kubectl("get pods -n monitoring -l app=alertmanager -o jsonpath={.items[*].status.podIP}");
+    const tries = `for pod in ${addresses}; do timeout 4 bash -c "</dev/tcp/$pod/9093" && echo open || echo $?; done`;
+    expect(await typed(`npx quorum exec shop --stack prod -- bash -c '${tries}'`)).toBe("124\n124\n");
+  });
+
+  test("an update of Traefik fails no request while streams are open, and needs no SSH", async ({ onTestFinished }) => {
+    for (const server of servers) onTestFinished((await openRequest(server, "/stream")).stop);
+    shop.edit({ "ingress/trustedProxies": [`${routerAddress}/32`] });
+    const failed = await failedVisits(servers, async () => {
+      console.log(await typed(`SSH_AUTH_SOCK= ${up} 2>&1`));
+      await expect
+        .poll(() => kubectl("get pods -n ingress"), { timeout: 180_000, interval: 5000 })
+        .not.toContain("Terminating");
+    });
+    expect(failed).toEqual([]);
+    for (const { address } of servers)
+      expect(
+        await curl(`--connect-to ::${address}: -H 'X-Forwarded-For: 192.0.2.1' https://shop.example.com`),
+      ).toContain("192.0.2.1");
+  });
+
+  test("with the first server off, a release is deployed and rolled back; it returns by itself", () =>
+    whileOff(serverOf("cp-a"), async () => {
+      const failed = await failedVisits(without(serverOf("cp-a")), async () => {
+        shop.edit({ "services/shop/env/RELEASE": "second" });
+        console.log(await typed(`${up} 2>&1`));
+        expect(await curl("https://shop.example.com")).toMatch(/^second /);
+        console.log(await typed("npx quorum rollback --stack prod --timeout 900 2>&1"));
+        expect(await curl("https://shop.example.com")).toMatch(/^first /);
+      });
+      expect(failed).toEqual([]);
+    }));
+
+  test("the database's server is destroyed, and every row returns on one with another address", async () => {
+    await shop.sql(
+      "DROP TABLE IF EXISTS orders; CREATE TABLE orders AS SELECT id, md5(id::text) FROM generate_series(1, 5000) id",
+    );
+    const orders = () => shop.sql("SELECT count(*), md5(string_agg(md5, '' ORDER BY id)) FROM orders");
+    const before = await orders();
+    expect(before).toMatch(/^5000\|/);
+    await typed("npx quorum backup run db/data --stack prod");
+    const host = await hostOf("db");
+    const server = new RentedServer(4);
+    await serverOf(host).remove();
+    servers[hosts.indexOf(host)] = server;
+    await server.create();
+    await expectFailover();
+    shop.edit({ [`controlPlane/hosts/${host}/address`]: server.address });
+    internet.setRecords(await shop.records());
+    const began = performance.now();
+    const failed = await failedVisits(without(server), async () => {
+      console.log(await typed(`${replace.replaceAll("cp-b", host)} --yes 2>&1`));
+    });
+    console.log(`${host} was replaced in ${((performance.now() - began) / 1000).toFixed(0)} s`);
+    expect(await orders()).toBe(before);
+    await expectServing(server);
+    expect(await openPorts(server)).toEqual(publicPorts);
+    await expectEncryption();
+    expect(failed).toEqual([]);
+  });
+
+  test("a reboot lets requests end, and the same ports answer after it", async () => {
+    const server = serverOf(await hostOf("shop"));
+    // Traefik sends them to the shop's pods in turn.
+    const requests = await Promise.all([1, 2, 3, 4].map(() => openRequest(server, "/slow")));
+    await server.reboot();
+    await expectServing(server);
+    for (const { ended } of requests) expect(await ended).toBe(`slow first ${routerAddress}`);
+    expect(await openPorts(server)).toEqual(publicPorts);
+    await expectEncryption();
+  });
+
+  test.each(["cp-b", "cp-c"])("with %s off, the app and the API answer; it returns by itself", (host) =>
+    whileOff(serverOf(host)),
+  );
 });

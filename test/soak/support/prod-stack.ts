@@ -1,23 +1,64 @@
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { parseDocument } from "yaml";
+import { type Document, parseDocument } from "yaml";
+import { imageCatalog } from "../../../src/config/parse.ts";
 import { loadStack } from "../../../src/engine/stack-file/load-stack.ts";
 import { ensureImages } from "../../../src/local/local-images.ts";
 import { taggedDigest } from "../../../src/local/local-registry.ts";
 import { requiredImages } from "../../../src/plan/features/index.ts";
-import { packageRoot } from "../../../src/system/paths.ts";
+import { imageReference } from "../../../src/plan/images/index.ts";
 import { ensureCondaImages } from "../../e2e/support/official-images/conda-images.ts";
 import { file, internet, storeKey } from "../../e2e/support/rented/internet.ts";
 import type { RentedServer } from "../../e2e/support/rented/servers.ts";
 
 /** Gets the images that `Internet` serves. @returns the images that cannot be had */
-export async function provideImages(): Promise<string[]> {
+export async function provideImages(...more: string[]): Promise<string[]> {
   await ensureCondaImages(["postgres:18"], console.log);
-  return ensureImages(requiredImages(loadStack("prod")), console.log);
+  return ensureImages([...requiredImages(loadStack("prod")), ...more], console.log);
 }
 
-/** Pulumi.prod.yaml for these servers. */
-export function prodStack(servers: readonly RentedServer[], recipient: string, unavailable: readonly string[]): string {
+/** An app that answers with its release and the client's address. It also has a stream, a slow page and a large one. */
+const shopService = {
+  image: `${imageReference(imageCatalog(), "node")}@sha256:${"0".repeat(64)}`,
+  command: [
+    "node",
+    "-e",
+    `const server = http.createServer(({ url, headers }, response) => {
+  if (url === "/stream") return void setInterval(() => response.write("."), 1000);
+  const text = url === "/large" ? "x".repeat(100000) : process.env.RELEASE + " " + headers["x-forwarded-for"];
+  if (url === "/slow") response.write("slow ");
+  setTimeout(() => response.end(text), url === "/slow" ? 10000 : 0);
+}).listen(8080);
+server.keepAliveTimeout = 120000;
+process.on("SIGTERM", () => server.close(() => process.exit()));`,
+  ],
+  env: { RELEASE: "first" },
+  port: 8080,
+  user: 1000,
+  replicas: 2,
+  probes: "/",
+  mesh: false,
+  resources: { cpuMillis: 50 },
+  ingress: { hostname: "shop.example.com", tls: { issuer: "letsencrypt" } },
+};
+
+/** Sets keys of a stack file. @param values by their paths, such as `services/shop/replicas`; undefined removes a key */
+export function withKeys(text: string, values: Readonly<Record<string, unknown>>): string {
+  const document: Document = parseDocument(text);
+  for (const [key, value] of Object.entries(values)) {
+    const path = ["config", ...`quorum:${key}`.split("/")];
+    if (value === undefined) document.deleteIn(path);
+    else document.setIn(path, value);
+  }
+  return document.toString();
+}
+
+/** A release's Pulumi.prod.yaml for these servers, with the shop. */
+export function prodStack(
+  text: string,
+  servers: readonly RentedServer[],
+  recipient: string,
+  unavailable: readonly string[],
+): string {
   const caCertificate = readFileSync(file("site.crt"), "utf8");
   const addressesAndKeys = {
     ...Object.fromEntries(
@@ -42,6 +83,7 @@ export function prodStack(servers: readonly RentedServer[], recipient: string, u
     "services/metricsdemo/resources/cpuMillis": 50,
     "services/svca/autoscale": { minReplicas: 2, maxReplicas: 3 },
     "services/svcb/versions/v0.2/replicas": 2,
+    ...Object.fromEntries(["svca", "svcb", "db"].map((name) => [`services/${name}/resources/cpuMillis`, 50])),
     "mesh/istiod/cpuMillis": 50,
     "mesh/proxy/cpuMillis": 10,
     "monitoring/prometheus/cpuMillis": 50,
@@ -56,11 +98,8 @@ export function prodStack(servers: readonly RentedServer[], recipient: string, u
     "images/mirror": "registry.example.com",
     "mesh/build": "stock",
   };
-  const text = readFileSync(join(packageRoot, "Pulumi.prod.yaml"), "utf8");
-  const document = parseDocument(text.replaceAll("s3.example.com", "$&:9000"));
-  for (const [path, value] of Object.entries({ ...addressesAndKeys, ...sizes, ...ofThisMachine }))
-    document.setIn(["config", ...`quorum:${path}`.split("/")], value);
-  return document.toString();
+  const keys = { ...addressesAndKeys, ...sizes, ...ofThisMachine, "services/shop": shopService };
+  return withKeys(text.replaceAll("s3.example.com", "$&:9000"), keys);
 }
 
 export const prodSecrets = `backup.password: password-of-the-test-backups

@@ -28,7 +28,8 @@ else
 fi
 mount -t tmpfs -o mode=755 tmpfs dev
 cp -a /dev/{null,zero,full,random,urandom,tty,kmsg} dev/
-mkdir dev/pts dev/shm
+mkdir dev/pts dev/shm dev/net
+cp -a /dev/net/tun dev/net/
 mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts
 ln -s pts/ptmx dev/ptmx
 pivot_root . mnt

@@ -1,6 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { startService, stopService } from "../../../../src/local/background-service.ts";
+import { expect } from "vitest";
+import { serviceState, startService, stopService } from "../../../../src/local/background-service.ts";
 import { createCgroups, endHostProcesses, removeCgroups } from "../../../../src/local/cgroups.ts";
 import { debianLayer } from "../../../../src/local/debian-layer.ts";
 import { namespaceFile } from "../../../../src/local/network.ts";
@@ -10,7 +11,8 @@ import { run, tryRun } from "../../../../src/system/run.ts";
 import { directory, file, internet, router, withRouter } from "./internet.ts";
 
 /** Packages that a server can install, from a repository on its own disk. */
-const offered = "containerd containernetworking-plugins apparmor conntrack curl iptables kmod";
+const offered =
+  "containerd containernetworking-plugins apparmor conntrack curl iptables kmod nftables wireguard-go wireguard-tools";
 const repository = `mkdir -p /srv/debian/partial && cd /srv/debian && apt-get -qq -o Dir::Cache::archives=/srv/debian install --download-only --no-install-recommends ${offered} && for f in *%*; do mv "$f" "$(echo "$f" | tr % _)"; done && apt-ftparchive packages . >Packages`;
 /** These would change the machine's kernel or terminals. */
 const masked =
@@ -28,11 +30,13 @@ export function serverImage() {
 export class RentedServer {
   readonly name: string;
   readonly address: string;
+  readonly ipv6: string;
   readonly #root: string;
 
   constructor(number: number) {
     this.name = `rented-${number}`;
     this.address = `10.211.${number}.${10 + number}`;
+    this.ipv6 = `fd00:211:${number}::2`;
     this.#root = join(directory, this.name);
   }
 
@@ -54,11 +58,12 @@ export class RentedServer {
       ensureDir(dirname(join(this.#root, path)));
       writeFileSync(join(this.#root, path), `${text}\n`);
     }
+    await run("sh", ["-c", "rm etc/ssh/ssh_host_* && ssh-keygen -A -f ."], { cwd: this.#root });
     await this.powerOn();
   }
 
   async powerOn(): Promise<void> {
-    const { name, address } = this;
+    const { name, address, ipv6 } = this;
     const [own, routers] = [`-n quorum-${name}`, `-n quorum-${router}`];
     for (const line of [
       `netns add quorum-${name}`,
@@ -67,6 +72,8 @@ export class RentedServer {
       `${own} address add ${address}/32 dev eth0`,
       `${own} route add default via ${internet} dev eth0 onlink`,
       `${routers} route replace ${address} dev ${name}`,
+      `${own} address add ${ipv6}/64 dev eth0 nodad`,
+      `${routers} address add ${ipv6.replace(/2$/, "1")}/64 dev ${name} nodad`,
     ])
       await run("ip", line.split(" "));
     const enter = `for folder in ${createCgroups(name).join(" ")}; do echo $$ >"$folder/cgroup.procs"; done; exec "$@"`;
@@ -91,6 +98,14 @@ export class RentedServer {
     await endHostProcesses(this.name);
     await removeCgroups(this.name);
     await tryRun("ip", ["netns", "delete", `quorum-${this.name}`]);
+  }
+
+  /** Shuts down through logind, as `reboot` does, and starts again. */
+  async reboot(): Promise<void> {
+    await this.trySsh("systemctl reboot");
+    await expect.poll(() => serviceState(this.name), { timeout: 240_000, interval: 1000 }).not.toBe("running");
+    await this.powerOff();
+    await this.powerOn();
   }
 
   trySsh(script: string) {

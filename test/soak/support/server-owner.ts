@@ -1,0 +1,68 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { binaryPath } from "../../../src/local/toolchain/index.ts";
+import { shellQuote } from "../../../src/plan/util/index.ts";
+import { packageRoot } from "../../../src/system/paths.ts";
+import { file, withRouter } from "../../e2e/support/rented/internet.ts";
+import type { RentedServer } from "../../e2e/support/rented/servers.ts";
+import { smallApp, UserRepository } from "../../support/user-repository.ts";
+import { prodSecrets, prodStack, withKeys } from "./prod-stack.ts";
+
+const page = readFileSync(join(packageRoot, "docs/guides/rented-servers.md"), "utf8");
+const [keygen = "", pin = "", plan = "", up = "", restore = "", replace = ""] = [
+  ...page.matchAll(/```sh\n([^`]*)\n```/g),
+].map(([, block]) => block);
+
+/** The commands of the guide to rented servers. */
+export const guide = { plan, up, restore, replace };
+
+/** The repository of someone who follows that guide, on a machine that reaches the servers. */
+export class ServerOwner extends UserRepository {
+  constructor() {
+    super("shop", smallApp("hello", 8080));
+  }
+
+  /** The guide's first step, with the installed package's example. @param more further keys of the stack file */
+  async writeStack(
+    servers: readonly RentedServer[],
+    unavailable: readonly string[],
+    more: Readonly<Record<string, unknown>> = {},
+  ): Promise<void> {
+    await this.typed("npx --no quorum init --local");
+    const recipient = /age1\w+/.exec(await this.typed(keygen))?.[0] ?? "";
+    const stack = prodStack(this.read("node_modules/quorum/Pulumi.prod.yaml"), servers, recipient, unavailable);
+    this.write({ "Pulumi.prod.yaml": withKeys(stack, more), ".quorum/secrets.prod.yaml": prodSecrets });
+    await this.typed(pin);
+  }
+
+  edit(values: Readonly<Record<string, unknown>>): void {
+    this.write({ "Pulumi.prod.yaml": withKeys(this.read("Pulumi.prod.yaml"), values) });
+  }
+
+  typed(lines: string): Promise<string> {
+    const settings = [`SSH_AUTH_SOCK=${file("agent.sock")}`, `NODE_EXTRA_CA_CERTS=${file("site.crt")}`];
+    return this.shell(["nsenter", ...withRouter("env", ...settings, "bash", "-ec", lines)].map(shellQuote).join(" "));
+  }
+
+  /** The A records that `plan` asks for. */
+  async records(): Promise<Record<string, string[]>> {
+    const rows = [...(await this.typed(plan)).matchAll(/^ +(\S+\.example\.com) +([\d., ]+)/gm)];
+    return Object.fromEntries(rows.map(([, name = "", addresses = ""]) => [name, addresses.trim().split(", ")]));
+  }
+
+  /** Only for the test's own observations. */
+  kubectl(args: string): Promise<string> {
+    return this.typed(`${binaryPath("kubernetes", "kubectl")} --kubeconfig .quorum/prod.kubeconfig ${args}`);
+  }
+
+  /** A client that trusts only Pebble. */
+  curl(args: string): Promise<string> {
+    const trust = `--cacert ${file("pebble.crt")} --capath /nonexistent`;
+    return this.typed(`curl -sS --fail-with-body --connect-timeout 8 --max-time 20 ${trust} ${args}`);
+  }
+
+  async sql(statement: string): Promise<string> {
+    const psql = `psql -U postgres -At -c ${shellQuote(statement)}`;
+    return (await this.typed(`npx quorum exec db --stack prod -- ${psql}`)).trim();
+  }
+}
