@@ -1,7 +1,9 @@
 import type { Peer } from "../../calls/index.ts";
 import {
   cniAgent,
+  databaseExporter,
   egressGateway,
+  type Exporters,
   hasEgressGateway,
   ingressGateway,
   isMeshed,
@@ -16,6 +18,7 @@ import { keep, podJob, type Relabelling, type ScrapeJob, selectedJob } from "./s
 /** Settings of a stack that determine which parts of its mesh are scraped. */
 export interface MeshJobInputs extends Slice<StackKeys, "namespaces.*" | "ingress.controller"> {
   readonly mesh?: MeshOfJobs | undefined;
+  readonly exporters?: Exporters | undefined;
 }
 
 type MeshOfJobs = NonNullable<Parameters<typeof hasEgressGateway>[0]>;
@@ -51,11 +54,12 @@ export const securePods: Relabelling = {
 
 /**
  * Scrape jobs for the proxies of services and for Istio's components. Proxies of Jobs are excluded, as they end before
- * their metrics are meaningful.
+ * their metrics are meaningful, and so are those of exporters, which serve none.
  */
-export function meshJobs({ ingress, mesh, namespaces }: MeshJobInputs): ScrapeJob[] {
+export function meshJobs({ ingress, mesh, namespaces, exporters }: MeshJobInputs): ScrapeJob[] {
   if (!isMeshed(mesh)) return [];
-  const selector = `${meshedLabel},!batch.kubernetes.io/job-name`;
+  const ofExporters = exporters?.databases.length ? `,!${databaseExporter.label}` : "";
+  const selector = `${meshedLabel},!batch.kubernetes.io/job-name${ofExporters}`;
   const proxies: ScrapeJob = {
     ...selectedJob("istio-proxy", namespaces.apps, selector, meshPorts.secureStats),
     metrics_path: proxyStatsPath,
