@@ -32,7 +32,7 @@ export async function loginProblems({ workspace, controlPlane }: Hosts): Promise
           problemAt(`quorum:controlPlane.hosts.${name}.address`, {
             value: address.host,
             rule: `port ${address.port} of it ${rule}`,
-            fix,
+            fix: controlPlane.local ? `${fix}; npx quorum local start starts the hosts on this machine` : fix,
           }),
         ];
       }

@@ -181,6 +181,6 @@ function explainFailure(address: HostAddress, result: ProcessResult, directory: 
     };
   return {
     rule: `${where}: ${reason}`,
-    fix: "start the host and its sshd (npx quorum local start, for hosts on this machine), or correct its address in quorum:controlPlane.hosts",
+    fix: "start the host and its sshd, or correct its address in quorum:controlPlane.hosts",
   };
 }

@@ -24,7 +24,7 @@ describe("hosts that SSH cannot reach", () => {
     expect(failure.split("\n")).toEqual([
       "the control plane has 2 problems:",
       expect.stringMatching(
-        /^ {2}quorum:controlPlane\.hosts\.a\.address is 192\.0\.2\.1, but port 2222 of it is not accessible as root: .*timed out; start the host and its sshd .*, or correct its address in quorum:controlPlane\.hosts$/,
+        /^ {2}quorum:controlPlane\.hosts\.a\.address is 192\.0\.2\.1, but port 2222 of it is not accessible as root: .*timed out; start the host and its sshd, or correct its address in quorum:controlPlane\.hosts$/,
       ),
       expect.stringMatching(
         /^ {2}quorum:controlPlane\.hosts\.c\.address is 192\.0\.2\.3, but port 2222 of it is not accessible as root: Permission denied .*; set quorum:controlPlane\.ssh to a user and key that the host accepts$/,
