@@ -23,8 +23,7 @@ let urls: string[] = [];
 const typed = (lines: string) => shop.typed(lines);
 const kubectl = (args: string) => shop.kubectl(args);
 const curl = (args: string) => shop.curl(args);
-const query = (expression: string) =>
-  kubectl(`exec -n monitoring prometheus-0 -- promtool query instant http://localhost:9090 '${expression}'`);
+const query = (expression: string) => shop.query(expression);
 const hostOf = (app: string) => kubectl(`get pods -n apps -l app=${app} -o jsonpath={.items[0].spec.nodeName}`);
 const publicPorts = { ipv4: [22, 80, 443, 6443], ipv6: [22, 6443] };
 

@@ -55,6 +55,12 @@ export class ServerOwner extends UserRepository {
     return this.typed(`${binaryPath("kubernetes", "kubectl")} --kubeconfig .quorum/prod.kubeconfig ${args}`);
   }
 
+  query(expression: string): Promise<string> {
+    return this.kubectl(
+      `exec -n monitoring prometheus-0 -- promtool query instant http://localhost:9090 '${expression}'`,
+    );
+  }
+
   /** A client that trusts only Pebble. */
   curl(args: string): Promise<string> {
     const trust = `--cacert ${file("pebble.crt")} --capath /nonexistent`;
