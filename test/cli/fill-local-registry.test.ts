@@ -1,4 +1,4 @@
-import { expect, it, vi } from "vitest";
+import { afterAll, expect, it, vi } from "vitest";
 import type { Run } from "../../src/cli/run.ts";
 import { fillLocalRegistry } from "../../src/cli/steps.ts";
 import { parseConfig } from "../../src/config/parse.ts";
@@ -7,6 +7,9 @@ import { ensureImages } from "../../src/local/local-images.ts";
 import { NotCompiledError } from "../../src/local/toolchain/index.ts";
 import { stackSections } from "../support/stack-sections.ts";
 
+// A worker keeps the modules of its other test files, which must neither lack these mocks here nor get them later.
+vi.hoisted(() => vi.resetModules());
+afterAll(() => void vi.resetModules());
 vi.mock("../../src/local/local-images.ts");
 vi.mock("../../src/engine/stack-file/unavailable.ts");
 vi.mock(import("../../src/local/cluster-project.ts"), async (original) => ({
