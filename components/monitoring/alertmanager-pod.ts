@@ -53,8 +53,8 @@ function flags(args: AlertmanagerArgs): string[] {
     ...(args.externalUrl === undefined ? [] : [`--web.external-url=${args.externalUrl}`]),
     // Until it has received all firing alerts, notifications would be wrong: a warning would be sent although a critical alert inhibits it.
     `--dispatch.start-delay=${resendSeconds}s`,
-    // `alert test` reads whether its receiver has accepted a notification.
-    "--enable-feature=receiver-name-in-metrics",
+    // `alert test` reads whether its receiver has accepted a notification. Without a receiver, the flag would remove those metrics.
+    ...(Object.keys(args.receivers).length > 0 ? ["--enable-feature=receiver-name-in-metrics"] : []),
     ...(args.tls ? [`--web.config.file=${alertmanagerFiles.folder}/${webConfigFile}`] : []),
     ...clusterFlags(args),
   ];
