@@ -170,6 +170,7 @@ volumes: { data: {} }
   await stack.quorum("secret", "set", "--env-file", join(source.directory, "next.env"));
   await expectLogins(stack, "cache", changed);
   await stack.until("site:up:bool == 1", 3);
+  await stack.until('kube_service_annotations{service="web", annotation_quorum_dev_release=~"release 2.*"}', 1);
   await story(stack);
 });
 

@@ -29,6 +29,10 @@ export const writtenParts: readonly AbsentPart[] = [
   },
   { name: "public-checks", reason: () => "local hosts have no public URL" },
   {
+    name: "shared-release",
+    reason: ({ platform }) => (platform === "owned" ? "the stack publishes its release on its namespace" : undefined),
+  },
+  {
     name: "etcd-peers",
     reason: ({ controlPlane }) =>
       controlPlane.mode === "kubeadm" && Object.keys(controlPlane.hosts).length === 1
