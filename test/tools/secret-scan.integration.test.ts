@@ -127,7 +127,7 @@ describe("a planted secret is found", () => {
   });
 });
 
-test.skipIf(noFiles)("each exception has a reason and one location, and is used", async () => {
+test.skipIf(noHistory)("each exception has a reason and one location, and is used", async () => {
   const entries = readFileSync(configFile, "utf8")
     .split("[[allowlists]]")
     .slice(1)
@@ -143,6 +143,13 @@ test.skipIf(noFiles)("each exception has a reason and one location, and is used"
   const bare = join(work, "bare.toml");
   writeFileSync(bare, "[extend]\nuseDefault = true\n");
   const findings = await scanTree(packageRoot, bare, (file) => entries.some(({ path }) => path.test(file)));
+  // The exception of a deleted file is still needed for its history.
+  const unused = entries.filter(({ path }) => !findings.some(({ File }) => path.test(File)));
+  const deleted = (await git(packageRoot, "log", "--no-renames", "--diff-filter=D", "--name-only", "--format="))
+    .split("\n")
+    .filter((file) => file !== "" && unused.some(({ path }) => path.test(file)));
+  if (deleted.length > 0)
+    findings.push(...(await gitleaks(packageRoot, bare, "git", `--log-opts=HEAD -- ${deleted.join(" ")}`)));
   expect(entries.length).toBeGreaterThan(0);
   for (const { reason, both, rules, path, values } of entries) {
     expect(reason.length, String(path)).toBeGreaterThan(40);
