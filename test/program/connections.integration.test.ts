@@ -11,7 +11,7 @@ const partner = "198.51.100.9";
 const stranger = "203.0.113.7";
 
 /** The expected connections, written by hand from the settings above. */
-const ports = [25, 53, 80, 443, 5432, 6443, 8080, 8081, 8082, 9090, 9376, 10_250];
+const ports = [25, 53, 80, 443, 5432, 6443, 8080, 8081, 8082, 9090, 9115, 9376, 10_250];
 const calls = [
   "web → orders:8081",
   "web → mail:8082",
@@ -25,11 +25,25 @@ const calls = [
   "prometheus → web:80",
   "prometheus → orders:8081",
   "prometheus → prometheus:9090",
+  "prometheus → blackbox-exporter:9115",
+  "blackbox-exporter → web:80",
 ];
 const out = ["mail → partner:25", "report → partner:443", "report → outside:443", "report → apiServer:443"];
 /** The API server's host has a kubelet too. */
 const api = ["prometheus → apiServer:6443", "prometheus → apiServer:10250"];
-const own = ["web", "orders", "stock", "store", "mail", "alone", "nightly", "report", "prometheus", "strangerInside"];
+const own = [
+  "web",
+  "orders",
+  "stock",
+  "store",
+  "mail",
+  "alone",
+  "nightly",
+  "report",
+  "prometheus",
+  "blackbox-exporter",
+  "strangerInside",
+];
 const foreign = ["strangerElsewhere", "outside", "partner", "apiServer", "dns"];
 const dns = own.map((name) => `${name} → dns:53`);
 const exposed = ["web:80", "prometheus:9090"];

@@ -145,6 +145,16 @@ export const exemptions: readonly Exemption[] = [
       "one pod is metrics-server's ordinary deployment: without it for a moment kubectl top has no answer, and an autoscaler keeps the number that it has",
   },
   {
+    object: "Deployment/monitoring/blackbox-exporter",
+    check: "deployment-replicas",
+    reason: "it keeps nothing, and the rules hold its last results for two minutes while its pod is replaced",
+  },
+  {
+    object: "Deployment/monitoring/blackbox-exporter",
+    check: "pod-probes-identical",
+    reason: "it depends on nothing; a pod that does not answer gets no scrapes after 9 s, and is ended after 30",
+  },
+  {
     object: "Deployment/monitoring/kube-state-metrics",
     check: "deployment-replicas",
     reason:
