@@ -7,6 +7,7 @@ import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { runProcess } from "../../../src/system/process.ts";
 import { stateDir, projectRoot } from "../../../src/system/paths.ts";
 import { commands } from "../../../src/cli/command-table.ts";
+import { optionsOfUsages, usagesWith } from "../../../src/cli/options/usages.ts";
 
 export const kubeconfig = join(stateDir, "dev.kubeconfig");
 /** The output of `npm start` at the start of the run, for the tests that read it. */
@@ -33,8 +34,14 @@ export interface StartRecord {
 export const readStart = () => JSON.parse(readFileSync(startRecord, "utf8")) as StartRecord;
 
 /** Most tests read the lines about objects and steps, so commands that have --verbose get it. */
-export const verbose = (args: readonly string[]): readonly string[] =>
-  commands[args[0] ?? ""]?.options.includes("verbose") === true ? [...args, "--verbose"] : args;
+export function verbose(args: readonly string[]): readonly string[] {
+  const command = commands[args[0] ?? ""];
+  if (command === undefined) return args;
+  const options = command.optionsByUsage
+    ? optionsOfUsages(command, usagesWith(command, args.slice(1, 2)))
+    : command.options;
+  return options.includes("verbose") ? [...args, "--verbose"] : args;
+}
 
 /** Like `asTyped`, with --verbose. */
 export const quorum: typeof asTyped = (args, ...rest) => asTyped(verbose(args), ...rest);
