@@ -7,7 +7,7 @@ import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { planConnections } from "../../src/plan/connections/index.ts";
 import { requiredImages } from "../../src/plan/features/index.ts";
 import { permissivePorts } from "../../src/plan/mesh/index.ts";
-import type { ScrapeJob } from "../../src/plan/monitoring/scrape/index.ts";
+import { type ScrapeJob, scrapeJobs } from "../../src/plan/monitoring/scrape/index.ts";
 import { objectsOf, runProgram } from "../support/run-program.ts";
 
 const web = { image: "nginx:1.29", port: 8080, ingress: { hostname: "shop.example.com" } };
@@ -182,6 +182,8 @@ describe("a stack", () => {
     const config = parseConfig(stack({ web, db }, more));
     expect(config.exporters?.sites.map(({ service }) => service)).toEqual(sites);
     expect(config.exporters?.databases.map(({ service }) => service)).toEqual(["db"]);
+    const proxies = scrapeJobs(config).find(({ job_name }) => job_name === "istio-proxy");
+    expect(JSON.stringify(proxies?.kubernetes_sd_configs)).toContain(",!quorum.dev/exporter-of");
     expect(permissivePorts(planConnections(config), config)).toEqual(
       permissivePorts(planConnections({ ...config, exporters: undefined }), config),
     );
