@@ -14,6 +14,14 @@ export interface LocalNodes {
   readonly ids: readonly string[];
 }
 
+/** The private registry in a stack's cluster, to which quorum pushes through the API server. */
+export interface RegistryInCluster {
+  /** Namespace of its pod. */
+  readonly namespace: string;
+  /** An id of its volume, as an output that waits until it runs. A new volume needs the images again. */
+  readonly volumeId: pulumi.Output<string>;
+}
+
 /** Settings of a build that need BuildKit. Plain: they decide which resource builds the image. */
 export interface BuildKitSettings {
   /** Secrets by id, each in a variable or a file of the machine that builds. */
@@ -57,6 +65,8 @@ export interface AppImageArgs extends BuildKitSettings {
   readonly digest?: string | undefined;
   /** Nodes that get the image from the local Docker. Plain. @default the image is pushed to its registry */
   readonly nodes?: LocalNodes | undefined;
+  /** The registry of `repository`, if it is in the cluster of the stack that `tag` names. Plain. @default Docker can reach it */
+  readonly inCluster?: RegistryInCluster | undefined;
   /** Credentials for the push. @default anonymous */
   readonly credentials?: { readonly username: string; readonly password: pulumi.Output<string> } | undefined;
 }
@@ -71,7 +81,12 @@ export class AppImage extends pulumi.ComponentResource {
 
   constructor(name: string, args: AppImageArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:image:AppImage", name, {}, opts);
-    this.reference = this.provide(name, args);
+    const reference = this.provide(name, args);
+    // Pods must wait for the registry, also with an image that is not built.
+    this.reference =
+      args.inCluster === undefined
+        ? reference
+        : pulumi.all([reference, args.inCluster.volumeId]).apply(([text]) => text);
     this.registerOutputs({ reference: this.reference });
   }
 
@@ -103,7 +118,7 @@ export class AppImage extends pulumi.ComponentResource {
   }
 
   private build(name: string, imageName: pulumi.Input<string>, args: AppImageArgs, skipPush = false): Built {
-    const { secrets, ssh, additionalContexts, append, cacheFrom, cacheTo, credentials } = args;
+    const { secrets, ssh, additionalContexts, append, cacheFrom, cacheTo, credentials, inCluster } = args;
     const buildKit = withoutEmptyFields({ secrets, ssh, additionalContexts, append, cacheFrom, cacheTo });
     const inputs = {
       imageName,
@@ -124,8 +139,10 @@ export class AppImage extends pulumi.ComponentResource {
         },
       }),
       ...(skipPush && { skipPush }),
+      ...(inCluster && { registryNamespace: inCluster.namespace }),
     };
-    if (Object.keys(buildKit).length === 0 && !platformOf(args).includes(",") && args.immutableTags !== true) {
+    const isPlainBuild = Object.keys(buildKit).length === 0 && !platformOf(args).includes(",");
+    if (isPlainBuild && args.immutableTags !== true && inCluster === undefined) {
       const image = new docker.Image(`${name}-image`, inputs, { parent: this });
       return { resource: image, repoDigest: image.repoDigest };
     }
@@ -137,7 +154,7 @@ export class AppImage extends pulumi.ComponentResource {
         environment: {
           [imageVariable]: pulumi.jsonStringify({ ...inputs, buildKit, secretArgs: secretArgsOf(args) }),
         },
-        triggers: [contentReference(args)],
+        triggers: [contentReference(args), ...(inCluster === undefined ? [] : [inCluster.volumeId])],
         addPreviousOutputInEnv: false,
       },
       { parent: this },

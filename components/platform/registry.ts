@@ -1,7 +1,13 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { contentHash } from "../../src/plan/util/index.ts";
-import { registryConfig, registryPaths, registryRestartName } from "../../src/plan/platform/index.ts";
+import {
+  registryConfig,
+  registryPaths,
+  registryRestartName,
+  clusterRegistryConfig,
+  registryConfigFile,
+} from "../../src/plan/platform/index.ts";
 import { platformParts } from "../../src/plan/catalog/index.ts";
 import { certificate } from "./certificate.ts";
 import { configMapVolume, partFiles, secretVolume } from "./part-files.ts";
@@ -10,6 +16,7 @@ import { restrictedContainer } from "./restricted.ts";
 import { publicHash } from "./shown-hash.ts";
 import { mountsOf, partMetadata, type PartPod, partStatefulSet, tmpVolume } from "./part-pods.ts";
 import { selectingService, servicePort } from "./part-services.ts";
+import { clusterRegistry } from "../../src/plan/images/index.ts";
 
 export interface RegistryArgs {
   /** Namespace of its pod, which must contain the Secret of `tls`. */
@@ -41,6 +48,7 @@ export interface RegistryArgs {
 }
 
 const { pods, port } = platformParts.registry;
+const env = [{ name: "OTEL_TRACES_EXPORTER", value: "none" }];
 /** Directories that the garbage collection scans. */
 const directories = ["repositories", "blobs"].map((name) => `${registryPaths.data}/docker/registry/v2/${name}`);
 
@@ -109,8 +117,6 @@ export class Registry extends pulumi.ComponentResource {
 }
 
 function podOf(args: RegistryArgs, config: pulumi.Output<string>, users: pulumi.Output<string>): PartPod {
-  const probe = { httpGet: { path: "/", port: "https", scheme: "HTTPS" }, timeoutSeconds: 3 };
-  const configFile = `${registryPaths.config}/config.yml`;
   const volumes = [
     { name: "data", mountPath: registryPaths.data },
     configMapVolume("config", registryPaths.config, config),
@@ -121,7 +127,7 @@ function podOf(args: RegistryArgs, config: pulumi.Output<string>, users: pulumi.
   const common = {
     image: args.image,
     imagePullPolicy: "IfNotPresent",
-    env: [{ name: "OTEL_TRACES_EXPORTER", value: "none" }],
+    env,
     securityContext: restrictedContainer,
     volumeMounts: mountsOf(volumes),
     resources: {
@@ -139,17 +145,73 @@ function podOf(args: RegistryArgs, config: pulumi.Output<string>, users: pulumi.
       terminationGracePeriodSeconds: 60,
       initContainers: [
         { ...common, name: "folders", image: args.nodeImage, command: ["node", "-e", createDirectories] },
-        { ...common, name: "garbage-collection", command: ["registry", "garbage-collect", configFile] },
+        { ...common, name: "garbage-collection", command: ["registry", "garbage-collect", registryConfigFile] },
       ],
     },
-    container: {
-      ...common,
-      name: pods.app,
-      command: ["registry", "serve", configFile],
-      ports: [{ name: "https", containerPort: port, protocol: "TCP" }],
-      startupProbe: { ...probe, periodSeconds: 1, failureThreshold: 60 },
-      readinessProbe: { ...probe, periodSeconds: 5, failureThreshold: 2 },
-      livenessProbe: { ...probe, periodSeconds: 10, failureThreshold: 6 },
-    },
+    container: { ...common, ...serverOf("https", port) },
   };
+}
+
+function serverOf(scheme: "http" | "https", containerPort: number): PartPod["container"] {
+  const probe = { httpGet: { path: "/", port: scheme, scheme: scheme.toUpperCase() }, timeoutSeconds: 3 };
+  return {
+    name: pods.app,
+    command: ["registry", "serve", registryConfigFile],
+    ports: [{ name: scheme, containerPort, protocol: "TCP" }],
+    startupProbe: { ...probe, periodSeconds: 1, failureThreshold: 60 },
+    readinessProbe: { ...probe, periodSeconds: 5, failureThreshold: 2 },
+    livenessProbe: { ...probe, periodSeconds: 10, failureThreshold: 6 },
+  };
+}
+
+export interface ClusterRegistryArgs extends Pick<
+  RegistryArgs,
+  "namespace" | "image" | "storageClassName" | "retainVolume" | "priorityClassName"
+> {
+  /** Address of its Service, which containerd knows on each host. */
+  readonly clusterIP: string;
+}
+
+/**
+ * The same registry for a stack's own builds, without a public port. It has neither TLS nor users, so a NetworkPolicy must restrict it to
+ * the hosts. Deployments collect its garbage.
+ */
+export class ClusterRegistry extends pulumi.ComponentResource {
+  /** Its single pod, with the volume `data`. */
+  readonly statefulSet: k8s.apps.v1.StatefulSet;
+
+  constructor(name: string, args: ClusterRegistryArgs, opts?: pulumi.ComponentResourceOptions) {
+    super("quorum:platform:ClusterRegistry", name, {}, opts);
+    const { namespace, image, clusterIP, storageClassName, retainVolume, priorityClassName } = args;
+    const parent = { parent: this };
+    const metadata = partMetadata({ app: clusterRegistry.name }, namespace);
+    const text = clusterRegistryConfig();
+    const config = new k8s.core.v1.ConfigMap(`${name}-config`, { metadata, data: { "config.yml": text } }, parent);
+    const ports = [servicePort("http", clusterRegistry.port)];
+    selectingService(`${name}-service`, { metadata, clusterIP, ports }, parent);
+    const resources = {
+      requests: { cpu: "10m", memory: "32Mi", "ephemeral-storage": "16Mi" },
+      limits: { cpu: "1", memory: "256Mi", "ephemeral-storage": "128Mi" },
+    };
+    this.statefulSet = partStatefulSet(
+      name,
+      {
+        metadata,
+        annotations: { "quorum.dev/config-hash": contentHash({ text }) },
+        container: { ...serverOf("http", clusterRegistry.port), image, env, resources },
+        volumes: [
+          { name: "data", mountPath: registryPaths.data },
+          configMapVolume("config", registryPaths.config, config.metadata.name),
+        ],
+        priorityClassName,
+        // The name is plain, as Pulumi's provider waits until a Service has a pod.
+        serviceName: metadata.name,
+        storageGiB: 5,
+        storageClassName,
+        retain: retainVolume,
+      },
+      parent,
+    );
+    this.registerOutputs({});
+  }
 }

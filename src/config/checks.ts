@@ -37,6 +37,7 @@ import type { Backup, Images, Monitoring, ParsedSections, StorageConfig } from "
 import { givenKeys, namesIn, type Raw } from "./values.ts";
 import type { ControlPlaneConfig } from "./by-cluster.ts";
 import type { Job, NamespaceNames, Service } from "./complete.ts";
+import { clusterRegistryProblems } from "./cluster-registry.ts";
 
 /** The sections of a configuration, each valid by itself. */
 export interface Sections extends Omit<
@@ -76,6 +77,7 @@ type Check = (all: Sections, context: CheckContext) => readonly Problem[];
 const checks: readonly Check[] = [
   ({ images }, { catalog }) => imageProblems(images, catalog),
   missingRegistryProblems,
+  clusterRegistryProblems,
   (sections, { complete }) => (complete ? placeholderDigestProblems(sections) : []),
   ({ namespaces }) => namespaceProblems(namespaces),
   ({ platform, namespaces, security, storage, requestedParts: monitoring, ingress, mesh, controlPlane }) =>
@@ -268,17 +270,24 @@ function imageProblems(images: Images, catalog: ImageCatalog): Problem[] {
 }
 
 /** Only a stack with images of its own needs a registry. */
-function missingRegistryProblems({ images }: Sections, { read: { monitoring, security } }: CheckContext): Problem[] {
+function missingRegistryProblems(
+  { images, controlPlane, monitoring }: Sections,
+  { read: { security } }: CheckContext,
+): Problem[] {
   const [user] = [
     ...Object.keys(images.builds).map((name) => `quorum:images.builds.${name}`),
-    ...(monitoring?.dashboards.enabled === true ? ["the image of quorum:monitoring.dashboards"] : []),
+    ...(monitoring.dashboards.enabled ? ["the image of quorum:monitoring.dashboards"] : []),
     ...(security?.signatures === undefined ? [] : ["quorum:security.signatures"]),
   ];
   if (images.registry !== "" || user === undefined) return [];
+  const inCluster =
+    controlPlane.mode === "kubeadm" && !controlPlane.local
+      ? "; own hosts keep the images themselves if they have network.firewall and network.enforcePolicies, and the stack has no quorum:registry"
+      : "";
   return oneProblem("quorum:images.registry", {
     value: null,
     rule: `${user} needs a registry that the nodes pull from`,
-    fix: "set its host, optionally with a port or path, for example localhost:5000",
+    fix: `set its host, optionally with a port or path, for example localhost:5000${inCluster}`,
   });
 }
 

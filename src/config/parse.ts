@@ -49,6 +49,7 @@ import { explainEncrypted, isEncryptedProblem, mayBeSecret, withoutSecret } from
 import { type Images, type PolicyConfig, type SectionName, sections, type Security } from "./schema/sections.ts";
 import { givenKeys, namesIn, type Raw } from "./values.ts";
 import { rawConfigWarnings } from "./warnings.ts";
+import { withClusterRegistry } from "./cluster-registry.ts";
 
 export { imageCatalog } from "./catalog.ts";
 
@@ -244,6 +245,8 @@ function readSections({ raw, ...own }: OwnKeys, stored: StoredConfig, cluster: C
   };
   if (cluster !== undefined && !wrong.has("mesh") && !wrong.has("namespaces"))
     Object.assign(all, withRecordedIstio(all, raw, cluster));
+  if (!["images", "controlPlane", "monitoring"].some((name) => wrong.has(name)))
+    Object.assign(all, withClusterRegistry(all));
   // The monitoring's defaults depend on these sections.
   if (["platform", "images", "ingress", "monitoring", "controlPlane", "namespaces"].some((name) => wrong.has(name)))
     for (const name of ["requestedParts", "monitoring", "scrapeJobs"] satisfies (keyof Sections)[]) wrong.add(name);

@@ -2,11 +2,11 @@ import { resolve } from "node:path";
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { ClusterAccess, ControlPlane, ControlPlaneSummary } from "../../components/control-plane/control-plane.ts";
-import type { LocalNodes } from "../../components/image/app-image.ts";
+import type { LocalNodes, RegistryInCluster } from "../../components/image/app-image.ts";
 import { AppImages } from "../../components/image/app-images.ts";
 import { type ConnectionPlan, planConnections } from "../plan/connections/index.ts";
 import { withLayout } from "../plan/control-plane/balancer/index.ts";
-import { imageReference, thirdPartyImage, ownRepository } from "../plan/images/index.ts";
+import { imageReference, thirdPartyImage, ownRepository, usesClusterRegistry } from "../plan/images/index.ts";
 import { pageImage } from "../plan/catalog/index.ts";
 import type { DetectedCluster } from "../plan/monitoring/scrape/index.ts";
 import type { StackConfig } from "./load-config.ts";
@@ -43,6 +43,8 @@ export interface StackImages {
   readonly thirdParty: (name: string) => string;
   /** Resolves the image of a service or a job: a built image, one of data/images.yaml, or a full reference. */
   readonly of: (name: string) => pulumi.Input<string>;
+  /** Declares the builds of a stack that keeps them in its cluster. Their references wait for this call. */
+  readonly buildInto: (registry: RegistryInCluster) => void;
 }
 
 /**
@@ -88,25 +90,36 @@ function stackImages({ images }: StackConfig, stack: string, nodes: LocalNodes |
   const thirdParty = (name: string) => imageReference(images.catalog, name, images.mirror);
   const repository = ownRepository(images.registry);
   const builds = Object.keys(images.builds);
-  const built = new AppImages("images", {
-    builds: mapValues(images.builds, (build) =>
-      build.digest === undefined
-        ? {
-            ...build,
-            args: buildArgs(build, images),
-            immutableTags: images.immutableTags,
-            ...(isShippedPage(build) && { context: pageContext, dockerfile: undefined }),
-          }
-        : build,
-    ),
-    repository,
-    tag: stack,
-    nodes,
-  });
+  const declare = (inCluster?: RegistryInCluster): AppImages =>
+    new AppImages("images", {
+      builds: mapValues(images.builds, (build) => ({
+        ...build,
+        inCluster,
+        ...(build.digest === undefined && {
+          args: buildArgs(build, images),
+          immutableTags: images.immutableTags,
+          ...(isShippedPage(build) && { context: pageContext, dockerfile: undefined }),
+        }),
+      })),
+      repository,
+      tag: stack,
+      nodes,
+    });
+  const built = usesClusterRegistry(images) ? undefined : declare();
+  const deferred = new Map(built === undefined ? builds.map((name) => [name, pulumi.deferredOutput<string>()]) : []);
+  const reference = (name: string): pulumi.Output<string> => {
+    const found = built?.reference(name) ?? deferred.get(name)?.[0];
+    if (found === undefined) throw new Error(`there is no image "${name}"`);
+    return found;
+  };
   return {
     repository,
-    builds: mapValues(withoutKeys(images.builds, pageImage), (_, name) => built.reference(name)),
+    builds: mapValues(withoutKeys(images.builds, pageImage), (_, name) => reference(name)),
     thirdParty,
-    of: (name) => thirdPartyImage(name, { ...images, builds }) ?? built.reference(name),
+    of: (name) => thirdPartyImage(name, { ...images, builds }) ?? reference(name),
+    buildInto: (registry) => {
+      const declared = declare(registry);
+      for (const [name, [, settle]] of deferred) settle(declared.reference(name));
+    },
   };
 }

@@ -5,6 +5,7 @@ import { addLineNumbers } from "../config/stack-lines.ts";
 import { describeFailure } from "../system/errors.ts";
 import { createApplications } from "./applications.ts";
 import { analyzeCanaries } from "./canary.ts";
+import { createClusterRegistry } from "./cluster-registry.ts";
 import { loadWithRecord } from "./cluster/cluster-record.ts";
 import { withDetectedCluster } from "./cluster/detect-cluster.ts";
 import { checkBuildContexts, openStack, prepareBuildContexts, type StackContext } from "./context.ts";
@@ -90,7 +91,9 @@ async function declareStack(options: DeployOptions, supervisor: Supervisor | und
 }
 
 async function createObjects(context: StackContext): Promise<Platform> {
-  const traffic = createTraffic(context, await createMesh(context, createPlatform(context)));
+  const base = createPlatform(context);
+  createClusterRegistry(context, base);
+  const traffic = createTraffic(context, await createMesh(context, base));
   const platform = createManifestObjects(context, traffic.platform);
   const controller = createIngressController(context, platform);
   // A rejected step ends the program, before a Service, an Ingress or a route gives the new version more requests.

@@ -81,7 +81,7 @@ export const imagesSchema = mapping({
   registry: registryHost("localhost:5000")
     .default("")
     .describe(
-      "Registry to which the stack pushes its images, and from which nodes pull them. A stack that builds none needs none.",
+      "Registry to which the stack pushes its images, and from which nodes pull them. Default: on own hosts, a private registry in the cluster. A stack that builds no images needs none.",
     ),
   immutableTags: flag()
     .optional()

@@ -206,7 +206,8 @@ export class DirectMonitor {
     if (resource.type === "command:remote:Command") return this.#refuseObjectsBefore(resource, "host step");
     const isImage = resource.type === imageType;
     if (request.getType() === imageType || isKubernetesObject(resource)) refuseOptions(request);
-    if (isImage) this.#refuseObjectsBefore(resource, "image");
+    // An image for the cluster's registry is pushed later, between the objects.
+    if (isImage && resource.inputs["registryNamespace"] === undefined) this.#refuseObjectsBefore(resource, "image");
   }
 
   #refuseObjectsBefore(resource: Registration, what: string): void {

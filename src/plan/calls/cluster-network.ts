@@ -11,6 +11,8 @@ export interface ClusterNetwork {
   readonly apiServers: readonly string[];
   /** Addresses of all hosts. Empty if unknown. */
   readonly nodes: readonly string[];
+  /** Addresses from which hosts connect to pods. @default those of `nodes` */
+  readonly nodeSources?: readonly string[];
   /** Possible ports of the API servers. */
   readonly apiPorts: readonly number[];
   /** Additional host ports where control-plane components expose metrics. */
@@ -81,6 +83,7 @@ export function clusterNetwork(controlPlane: NetworkSettings): ClusterNetwork {
     nodes: Object.values(hosts)
       .map(({ address }) => address)
       .sort(),
+    ...(hasTunnel && { nodeSources: Object.values(hosts).flatMap(addressesOf).sort() }),
     apiPorts: numbers([apiPort, ...(layout?.apiPorts ?? [])]),
     metricsPorts: numbers(targets.map(({ address }) => Number(address.split(":")[1]))),
   };

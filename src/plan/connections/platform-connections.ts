@@ -40,6 +40,7 @@ import { type Certified, challengeGraph } from "./challenge-connections.ts";
 import { exporterGraph, type ExporterInputs } from "./exporter-connections.ts";
 import { type MeshConnectionInputs, meshGraph } from "./mesh-connections.ts";
 import { monitoringGraph } from "./monitoring-connections.ts";
+import { clusterRegistry, usesClusterRegistry } from "../images/index.ts";
 
 /** Settings that determine the connections of platform components. */
 export interface PlatformSettings extends ExporterInputs, Pick<MeshConnectionInputs, "mesh" | "namespaces"> {
@@ -55,6 +56,7 @@ export interface PlatformSettings extends ExporterInputs, Pick<MeshConnectionInp
       }
     | undefined;
   readonly controlPlane?: EtcdJobControlPlane | undefined;
+  readonly images?: { readonly registry?: string } | undefined;
   readonly registry?: PlatformInputs["registry"];
   readonly ingress: PlatformInputs["ingress"] &
     Slice<StackKeys["ingress"], "controllerNamespace?" | "controllerNetwork?" | "migrateFrom?">;
@@ -78,6 +80,7 @@ const graphsOf: readonly ((settings: PlatformSettings, network: ClusterNetwork) 
   backupPart,
   ({ controlPlane }) => etcdJobGraph(controlPlane ?? { mode: "existing" }),
   registryRestartPart,
+  clusterRegistryPart,
   harborPart,
   generatorPart,
 ];
@@ -151,6 +154,14 @@ function registryRestartPart({ registry }: PlatformSettings, network: ClusterNet
   if (registry?.kind !== "distribution") return emptyGraph;
   const pods = part("registry", registryRestartName);
   return { parties: [pods], connections: callsApiServer(pods, network, "quorum:registry.garbageCollection") };
+}
+
+/** Only containerd connects to the cluster's registry. Pushes arrive through the kubelet, which needs no rule. */
+function clusterRegistryPart({ images }: PlatformSettings, { nodes, nodeSources = nodes }: ClusterNetwork): Graph {
+  if (!usesClusterRegistry(images)) return emptyGraph;
+  const pods = part("registry", clusterRegistry.name);
+  const pulls = tcp({ kind: "nodes", addresses: nodeSources }, pods, clusterRegistry.port, "quorum:images.builds");
+  return { parties: [pods], connections: [pulls] };
 }
 
 /** All pods of its chart have the same label `app`, so they are one peer here: they can only connect to each other. */

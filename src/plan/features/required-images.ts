@@ -10,7 +10,7 @@ import {
 } from "../catalog/index.ts";
 import type { EnforcedNetwork } from "../platform/index.ts";
 import { type Mapping, podImages } from "../objects/index.ts";
-import { controlPlaneImages, type ImageCatalog } from "../images/index.ts";
+import { controlPlaneImages, type ImageCatalog, usesClusterRegistry } from "../images/index.ts";
 import { type ServiceImages, workloadEntries } from "../workloads/index.ts";
 import type { JobKeys, Slice, StackKeys } from "../../config/schema/slice.ts";
 import { platformImages } from "./platform-images.ts";
@@ -24,6 +24,7 @@ export interface JobImages extends Slice<JobKeys, "call?" | "image?"> {
 export interface ImageInputs extends Slice<StackKeys, "storage.provisioner" | "mesh?.mode" | "mesh?.kiali.enabled"> {
   readonly images: {
     readonly builds: Readonly<Record<string, { readonly digest?: string | undefined }>>;
+    readonly registry?: string;
     readonly catalog?: ImageCatalog | undefined;
   };
   readonly ingress: PlatformInputs["ingress"] & Slice<StackKeys["ingress"], "acme?">;
@@ -55,6 +56,7 @@ export function appImages(config: Omit<ImageInputs, "monitoring">): string[] {
     ...(controlPlane.mode === "kubeadm" ? [...controlPlaneImages, ...hostStepImages(controlPlane)] : []),
     ...etcdJobImages(controlPlane),
     ...(builds || Object.keys(security.generatedSecrets).length > 0 ? ["node"] : []),
+    ...(usesClusterRegistry(images) ? ["registry"] : []),
     ...Object.values(platformImages).flatMap((imagesOf) => imagesOf(config)),
     ...Object.values(config.jobs ?? {}).flatMap((job) => jobImage(job, images) ?? []),
     ...workloadEntries(config)

@@ -8,7 +8,13 @@ export { namespaceProblems, platformProblems } from "./platform-checks.ts";
 export * from "./policy-enforcer.ts";
 export { dockerConfig, pullSecretName } from "./pull-secrets.ts";
 export { registryProblems } from "./registry-checks.ts";
-export { registryConfig, registryPaths, registryRestartName } from "./registry.ts";
+export {
+  clusterRegistryConfig,
+  registryConfig,
+  registryConfigFile,
+  registryPaths,
+  registryRestartName,
+} from "./registry.ts";
 export { safeguardWarnings } from "./safeguards.ts";
 export { storageProblems } from "./storage-checks.ts";
 export * from "./volume-backup-script.ts";

@@ -1,5 +1,6 @@
 import { stringify } from "yaml";
 import { platformParts } from "../catalog/index.ts";
+import { clusterRegistry } from "../images/index.ts";
 
 const { pods, port } = platformParts.registry;
 /** Name of the CronJob that restarts the registry; also the label `app` and the ServiceAccount of its pods. */
@@ -12,6 +13,21 @@ export const registryPaths = {
   certificate: "/etc/registry-tls",
 } as const;
 
+export const registryConfigFile = `${registryPaths.config}/config.yml`;
+
+const log = { level: "info", formatter: "json", accesslog: { disabled: true } };
+const maintenance = { uploadpurging: { enabled: true, age: "24h", interval: "6h", dryrun: false } };
+
+/** The configuration of the cluster's private registry. It has no cache, as garbage is collected while it runs. */
+export function clusterRegistryConfig(): string {
+  return stringify({
+    version: 0.1,
+    log: { ...log, level: "warn" },
+    storage: { filesystem: { rootdirectory: registryPaths.data }, delete: { enabled: true }, maintenance },
+    http: { addr: `:${clusterRegistry.port}`, relativeurls: true },
+  });
+}
+
 /**
  * The configuration of distribution v3.
  *
@@ -20,14 +36,14 @@ export const registryPaths = {
 export function registryConfig(): string {
   return stringify({
     version: 0.1,
-    log: { level: "info", formatter: "json", accesslog: { disabled: true } },
+    log,
     storage: {
       filesystem: { rootdirectory: registryPaths.data },
       // A client can delete its own images; their garbage is collected at the next restart.
       delete: { enabled: true },
       // The garbage collection must see the actual files, not the cache of an earlier process.
       cache: { blobdescriptor: "inmemory" },
-      maintenance: { uploadpurging: { enabled: true, age: "24h", interval: "6h", dryrun: false } },
+      maintenance,
     },
     http: {
       addr: `:${port}`,

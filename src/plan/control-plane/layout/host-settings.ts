@@ -93,6 +93,8 @@ export interface KubeadmSettings extends HardeningSettings {
   readonly install?: boolean | undefined;
   /** Directory from which quorum's commands copy these binaries to the hosts. @default each host downloads them */
   readonly binaries?: string | undefined;
+  /** Whether containerd pulls the stack's builds from the private registry in the cluster. @default false */
+  readonly hasRegistry?: boolean | undefined;
   /** The failures that one or two hosts must tolerate. */
   readonly goal: Goal;
   readonly etcd: EtcdSettings;

@@ -10,6 +10,7 @@ import {
 } from "../layout/index.ts";
 import { watchUnitLines } from "./host-services.ts";
 import { indent, lines, prelude, putFile, shellText } from "../../util/index.ts";
+import { clusterRegistryAddress } from "../../images/index.ts";
 
 const kubeProxyHealthPort = 10_256;
 const metallbPorts = { members: 7946, metrics: 9120 };
@@ -75,9 +76,11 @@ function inputChain(context: StepContext): string[] {
 const vrrpRule = (routerId: number) => `ip protocol 112 @th,8,8 ${routerId} drop`;
 
 /** A host would forward a neighbour's packets to pods, past the tunnel. The address before NAT counts, so exposed ports stay open. */
-function podChain({ plan }: StepContext): string[] {
-  if (!plan.wireguard && !plan.overlay) return [];
+function podChain({ plan, settings }: StepContext): string[] {
   const { podSubnet, serviceSubnet } = plan.network;
+  // kube-proxy would give a neighbour's packets the address of this host, which the registry accepts.
+  const toRegistry = `ct direction original ct original ip daddr ${clusterRegistryAddress(serviceSubnet)} drop`;
+  if (!plan.wireguard && !plan.overlay) return settings.hasRegistry === true ? chain("forward", [toRegistry]) : [];
   return chain("forward", [
     acceptFrom(plan.wireguard ? wireguard.device : "flannel.1"),
     `ct direction original ct original ip daddr { ${podSubnet}, ${serviceSubnet} } drop`,

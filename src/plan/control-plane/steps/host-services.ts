@@ -1,5 +1,6 @@
 import { hostDirectory, type KubeadmSettings, type PlannedHost, type StepContext } from "../layout/index.ts";
 import { lines, putFile } from "../../util/index.ts";
+import { clusterRegistry, clusterRegistryAddress } from "../../images/index.ts";
 
 const needrestart = "/etc/needrestart/conf.d";
 
@@ -59,6 +60,20 @@ export function proxyLines({ settings, mirror }: StepContext, { name, address }:
   return [
     putFile(proxyFile, "644", unit),
     `cmp -s ${proxyFile} ${applied} || { : > ${applied}; ${restart}; cp ${proxyFile} ${applied}; }`,
+  ];
+}
+
+const registryHosts = "/etc/containerd/certs.d";
+
+/** Lines that give containerd the address of the cluster's registry. It reads the file at each pull, so it needs no restart. */
+export function registryLines({ hasRegistry, network }: KubeadmSettings, { name, address }: PlannedHost): string[] {
+  if (hasRegistry !== true) return [];
+  const url = `http://${clusterRegistryAddress(network.serviceSubnet)}:${clusterRegistry.port}`;
+  // containerd 1.6 rejects a file without a table of hosts.
+  const text = lines(`server = "${url}"`, `[host."${url}"]`, `  capabilities = ["pull", "resolve"]`);
+  return [
+    `{ cat /etc/containerd/config.toml || true; containerd config dump || true; } 2>/dev/null | grep '^ *config_path *=.*${registryHosts}' >/dev/null || fail "containerd of ${name} does not read ${registryHosts}, so it would not find the built images; set the registry's config_path to that directory in /etc/containerd/config.toml on ${address} and restart containerd, or set quorum:images.registry"`,
+    putFile(`${registryHosts}/${clusterRegistry.host}/hosts.toml`, "644", text),
   ];
 }
 

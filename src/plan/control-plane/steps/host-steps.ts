@@ -30,7 +30,7 @@ import {
   toYaml,
 } from "../hardening/index.ts";
 import { noBalancerLines } from "../balancer/index.ts";
-import { proxyLines, serviceLines } from "./host-services.ts";
+import { proxyLines, registryLines, serviceLines } from "./host-services.ts";
 import { flannelLines } from "./flannel.ts";
 import { installLines } from "./install.ts";
 import { networkToolLines, pluginCheckLines, routerCheckLines } from "./preflight.ts";
@@ -87,6 +87,7 @@ export function prepareScript(context: StepContext, host: PlannedHost): string {
     ...(settings.local || plan.firewall ? [] : [removeFirewall]),
     ...shutdownLines(settings, host),
     ...proxyLines(context, host),
+    ...registryLines(settings, host),
     ...kernelLines(settings, key),
     ...(protectsKernel(settings, host) ? protectLines(key) : []),
     putFile(`${patchesDirectory}/kubeletconfiguration0+merge.yaml`, "644", toYaml([kubeletPatch(host)])),
