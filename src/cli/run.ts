@@ -8,7 +8,7 @@ import { parseValue } from "../config/parse.ts";
 import { backendAddress } from "../engine/stack-file/backend.ts";
 import { findPulumi } from "../engine/stack-file/find-pulumi.ts";
 import { lastContext } from "../local/tool-clusters.ts";
-import { attempt, isMapping } from "../plan/util/index.ts";
+import { attempt, isMapping, type Problem } from "../plan/util/index.ts";
 import { thisMachine, unsupportedReasons } from "../system/machine-facts.ts";
 import { refuseAmbiguous, refuseOtherSelection } from "./options/choose-stack.ts";
 import type { StackEngine } from "./open-engine.ts";
@@ -25,6 +25,8 @@ export interface Run {
   readonly engine?: StackEngine;
   /** Set by `checkHosts`, unless the stack uses an existing cluster. */
   readonly hosts?: HostCheck;
+  /** Set by `skipUnchangedHosts`, if it has tried to log in to each host. */
+  readonly loginProblems?: readonly Problem[] | undefined;
   /** Set by `skipUnchangedHosts`, if the run goes on without the hosts. */
   readonly offNodes?: OffNodes;
   /** Set if the app is that of a release instead of the checkout's: what the new release records. */

@@ -15,6 +15,7 @@ import { migrationsOf, withJobLogs } from "./app/migration-logs.ts";
 import { waitForCertificates } from "./certificates.ts";
 import { formatExisting, reportExisting } from "./control-plane/existing-report.ts";
 import { compareHosts } from "./control-plane/host-check.ts";
+import { hostNeeds } from "./control-plane/prepare-hosts.ts";
 import type { DeployHooks } from "./deploy-stack.ts";
 import { refuseDelivered } from "./gitops/refuse-delivered.ts";
 import { openStackCluster } from "./open-cluster.ts";
@@ -25,7 +26,7 @@ import { recordRelease } from "./releases/record-release.ts";
 import type { Run } from "./run.ts";
 import { savingSecrets } from "./secrets/save-secrets.ts";
 import { exporterImages } from "../plan/catalog/index.ts";
-import { withoutKeys } from "../plan/util/index.ts";
+import { refuse, withoutKeys } from "../plan/util/index.ts";
 import { isConcise, isTerminal } from "../system/progress.ts";
 import { recordHostSteps } from "./control-plane/unchanged-hosts.ts";
 
@@ -92,7 +93,10 @@ export async function checkHosts(run: Run): Promise<Run> {
   const isDirect = await usesDirectEngine(run);
   const { controlPlane } = run.stack.config({ secrets: isDirect ? "required" : "available" });
   if (controlPlane.mode !== "kubeadm") return run;
-  return { ...run, hosts: await compareHosts({ workspace, controlPlane, log: run.log }, isDirect) };
+  if (isDirect) refuse("the control plane", run.loginProblems ?? []);
+  const settings = { workspace, controlPlane, log: run.log };
+  const triesLogin = isDirect && run.loginProblems === undefined;
+  return { ...run, hosts: await compareHosts(settings, triesLogin, hostNeeds(run.stack.config())) };
 }
 
 export function printHostDifferences({ hosts, log }: Run): void {

@@ -1,4 +1,5 @@
 import type { z } from "zod";
+import { type HostSettings, isNode } from "../plan/control-plane/layout/index.ts";
 import { type ClusterRecord, cniDirectoriesOf, istiodOf } from "../plan/cluster/index.ts";
 import { mapValues, valueAt } from "../plan/util/index.ts";
 import { machinePlatform } from "../roots/platform.ts";
@@ -63,11 +64,22 @@ function asPlatforms([platform = usualPlatform, ...others]: Iterable<string>): P
 
 /** The platforms of a build that names none. */
 export function defaultPlatforms(
-  controlPlane: { readonly mode: string; readonly local?: boolean } | undefined,
+  controlPlane:
+    | {
+        readonly mode: string;
+        readonly local?: boolean;
+        readonly hosts?: Readonly<
+          Record<string, { readonly role: HostSettings["role"]; readonly architecture?: string | undefined }>
+        >;
+      }
+    | undefined,
   { buildsForAllNodes }: EditionDefaults,
   { nodePlatforms = [] }: Partial<ClusterRecord> = {},
 ): Platforms {
   if (controlPlane?.local === true) return { platform: machinePlatform };
+  const nodes = Object.values(controlPlane?.hosts ?? {}).filter(({ role }) => isNode(role));
+  if (nodes.some(({ architecture }) => architecture !== undefined))
+    return asPlatforms(new Set(nodes.map(({ architecture = "amd64" }) => `linux/${architecture}`).sort()));
   return asPlatforms(buildsForAllNodes || !nodePlatforms.includes(usualPlatform) ? nodePlatforms : []);
 }
 

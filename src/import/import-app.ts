@@ -11,6 +11,7 @@ import { type Ask, choose } from "./sources/choices.ts";
 import type { Source } from "./sources/sources.ts";
 import type { ClusterChoice } from "./stack/cluster-choice.ts";
 import { clusterFacts } from "./stack/cluster-facts.ts";
+import { withDomains } from "./stack/domains.ts";
 import { keepOutOfBuilds } from "./stack/ignore-files.ts";
 import { writeStack, type Written } from "./stack/write-stack.ts";
 import { privateArgumentsOf } from "./translate/stack-builds.ts";
@@ -41,7 +42,8 @@ export async function importApp(request: ImportRequest): Promise<Written> {
   const { platforms, apart: namespace, hasRegistry = false } = cluster;
   const input = { ...chosen, stack, platforms, namespace, hasRegistry };
   const { digests, canPullGrafana, ...known } = await readImagesOf(request, input, cluster);
-  const app = await translate(request, { ...input, ...known });
+  const translated = await translate(request, { ...input, ...known });
+  const app = cluster.domains === undefined ? translated : await withDomains(translated, cluster.domains, request.ask);
   const directory = source?.kind === "compose" ? source.directory : ".";
   return writeStack(stack, app, { cluster: { ...cluster, canPullGrafana }, digests, directory, say });
 }

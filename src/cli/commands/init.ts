@@ -21,6 +21,7 @@ import { installedPackage, nearestWith } from "../../system/package-manager.ts";
 import { packageRoot } from "../../system/paths.ts";
 import { flagsOf } from "../ci/run-quorum.ts";
 import { writeProject } from "../init/project-files.ts";
+import { checkServerOptions } from "../init/read-servers.ts";
 import { writeWorkflows } from "../init/workflows.ts";
 import { type Options, readWords } from "../options/options.ts";
 import { workingDirectory } from "../options/user-path.ts";
@@ -29,7 +30,8 @@ import { printLine } from "../output.ts";
 /** `npx quorum init`: makes the working directory a project, and runs `new` in it. It keeps what exists, so it can be repeated. */
 export async function init(argv: string[]): Promise<number> {
   const { words, options } = readWords("init", argv);
-  const [stack = "dev"] = words;
+  checkServerOptions(options);
+  const [stack = options.host === undefined ? "dev" : "prod"] = words;
   const project = workingDirectory;
   if (installedPackage(project) === undefined)
     throw new Error(
@@ -42,7 +44,7 @@ export async function init(argv: string[]): Promise<number> {
   for (const line of [...writeProject(project), ...(await keepOutOfGit(project))]) printLine(line);
 
   const stacks = readdirSync(project).filter((name) => /^Pulumi\..+\.yaml$/.test(name));
-  if (words.length === 0 && stacks.length > 0)
+  if (words.length === 0 && options.host === undefined && stacks.length > 0)
     printLine(`kept ${list(stacks)}; add another stack with npx quorum new STACK`);
   else if (from === undefined) {
     const top = nearestWith(project, [".git"]) ?? project;
@@ -53,6 +55,7 @@ export async function init(argv: string[]): Promise<number> {
         : `there is no single source among ${someOf(found)}`;
     const together =
       found.length > 1 && found.every(isDockerfileName) ? "; repeat --from for each part of one app" : "";
+    if (options.host !== undefined) throw new Error(`${reason}; add --from PATH${together}`);
     printLine(`${reason}; create a stack with npx quorum new ${stack} --from PATH${together}`);
   } else {
     const flags = await flagsOfNew(project, [from].flat(), options);
@@ -82,17 +85,17 @@ function findApp(project: string): string | undefined {
 }
 
 /** Without any cluster, the stack gets one of its own if this machine can run it. */
-async function flagsOfNew(
-  project: string,
-  sources: readonly string[],
-  { context, registry, profiles, local, service = [], "build-stage": stages = [], "env-file": envFiles = [] }: Options,
-): Promise<string[]> {
+async function flagsOfNew(project: string, sources: readonly string[], options: Options): Promise<string[]> {
+  const { context, registry, local, host: hosts = [], domain: domains = [] } = options;
+  const { profiles, service = [], "build-stage": stages = [], "env-file": envFiles = [] } = options;
   const hasCluster = async () =>
     (context ?? registry ?? (await localCluster()) ?? ((await readKubeconfig())["current-context"] || undefined)) !==
     undefined;
-  const isLocal = local ?? (!(await hasCluster()) && canRunHosts());
+  const isLocal = local ?? (hosts.length === 0 && !(await hasCluster()) && canRunHosts());
   const flags = [
     ...sources.flatMap((from) => flagsOf({ from: relative(project, from) || "." })),
+    ...hosts.map((host) => `--host=${host}`),
+    ...domains.map((domain) => `--domain=${domain}`),
     ...envFiles.flatMap((file) => flagsOf({ "env-file": relative(project, file) })),
     ...stages.flatMap((stage) => flagsOf({ "build-stage": stage })),
     ...flagsOf({ service: service.join() || undefined, context, registry, profile: profiles.join() || undefined }),

@@ -5,13 +5,14 @@ import { listIn, shellVariables } from "../../import/compose/project-variables.t
 import { readImages } from "../../import/images/read-images.ts";
 import { importApp } from "../../import/import-app.ts";
 import { openSource } from "../../import/sources/sources.ts";
-import type { ClusterChoice } from "../../import/stack/cluster-choice.ts";
+import { type ClusterChoice, isOnServers } from "../../import/stack/cluster-choice.ts";
 import { localCluster, newLocalCluster } from "../../import/stack/local-cluster.ts";
 import type { Written } from "../../import/stack/write-stack.ts";
 import { readKubeconfig, toolCluster } from "../../local/tool-clusters.ts";
 import { count, withoutKeys } from "../../plan/util/index.ts";
 import { pathFrom } from "../../system/files.ts";
 import { extendedStack, extendStack } from "../environments/extend-stack.ts";
+import { checkServerOptions, readServers } from "../init/read-servers.ts";
 import { type Options, readOptions, readWords } from "../options/options.ts";
 import { canPrompt, prompt } from "../options/prompt.ts";
 import { resolveUserPath, workingDirectory } from "../options/user-path.ts";
@@ -32,7 +33,12 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
   if (extra !== undefined) throw new Error(`"${extra}" is not expected; a stack has one name, without spaces`);
   const file = stackFile(workspace, { stack });
   if (existsSync(file)) throw new Error(`${file} already exists, and is not overwritten; use another name`);
+  checkServerOptions(options);
   const extended = extendedStack(options);
+  if (extended !== undefined && options.host !== undefined)
+    throw new Error(
+      `--from names the stack ${extended}, but --host needs the app's own files; name its Compose file or Dockerfile`,
+    );
   if (extended !== undefined) return extendStack(stack, extended, options, findLocal);
   const envFiles = options["env-file"] ?? [];
   // As in Compose, the option takes precedence.
@@ -49,7 +55,9 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
   const written = await importApp({
     stack,
     source,
-    cluster: await selectCluster(stack, options, findLocal),
+    cluster: await (options.host === undefined
+      ? selectCluster(stack, options, findLocal)
+      : readServers(stack, options, printLine)),
     shell,
     profiles: options.profiles,
     services: options.service?.flatMap((names) => listIn(names)) ?? [],
@@ -59,7 +67,8 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
     read,
   });
   for (const line of summaryOf(pathFrom(workspace.root, file), written)) printLine(line);
-  if (options.local === true)
+  if (options.host !== undefined) await (await import("../init/review-stack.ts")).reviewStack(stack, file, printLine);
+  else if (options.local === true)
     printLine(`to create the cluster on this machine and deploy to it, as root: npx quorum start --stack ${stack}`);
   else {
     await recordCluster(stack);
@@ -74,6 +83,10 @@ function summaryOf(file: string, { sections, todos, cluster }: Written): string[
     const names = Object.keys(sections[section] ?? {});
     return names.length === 0 ? [] : `${section}: ${names.join(", ")}`;
   });
+  const alerts =
+    cluster.hasPrometheus === true
+      ? "the cluster's Prometheus gets the alerts"
+      : "no one is notified of alerts yet; add quorum:monitoring.alertmanager.receivers";
   const isShared = cluster.controlPlane === undefined && cluster.hasPrometheus !== true;
   return [
     `${file} is written; ${contents.join("; ")}`,
@@ -81,9 +94,7 @@ function summaryOf(file: string, { sections, todos, cluster }: Written): string[
     ...(isShared
       ? ["not measured on a shared cluster: the history of CPU, memory and volumes; logs are not stored"]
       : []),
-    cluster.hasPrometheus === true
-      ? "monitoring: the cluster's Prometheus gets the alerts"
-      : "monitoring: no one is notified of alerts yet; add quorum:monitoring.alertmanager.receivers",
+    ...(isOnServers(cluster) ? [] : [`monitoring: ${alerts}`]),
   ];
 }
 

@@ -13,7 +13,8 @@ import { formatProblem, refuse } from "../../plan/util/index.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { kubectlFor } from "../open-cluster.ts";
 import type { Run } from "../run.ts";
-import { addressOf, runOn } from "./run-operation.ts";
+import { describeHost } from "./describe-host.ts";
+import { addressOf } from "./run-operation.ts";
 
 /** Where the sizes of the hosts come from. Each source includes those before it. */
 type SizeSource = "file" | "nodes" | "ssh";
@@ -25,7 +26,6 @@ interface LiveNode {
 }
 
 const optionalParts = ["zipkin", "loki", "victoriaLogs", "grafana"] as const;
-const sizeScript = `echo "size $(nproc) $(awk '/^MemTotal:/ { print $2 }' /proc/meminfo) $(df -Pk /var/lib | awk 'END { print $2 }')"\n`;
 
 /** A step of `up` and `preview`. @throws if the stack can never run on its hosts */
 export async function checkCapacity(run: Run, source: SizeSource): Promise<void> {
@@ -101,11 +101,8 @@ async function measure(stack: Stack, hosts: readonly string[]): Promise<[string,
   if (controlPlane.mode !== "kubeadm") return [];
   using ssh = new Ssh(workspace);
   const sizeOf = async (host: string): Promise<[string, Machine][]> => {
-    const { stdout } = await runOn(ssh, addressOf(controlPlane, host), sizeScript);
-    const [, cpus, memoryKiB = 0, diskKiB = 0] = /^size (\d+) (\d+) (\d+)$/m.exec(stdout)?.map(Number) ?? [];
-    return cpus === undefined
-      ? []
-      : [[host, { cpus, memoryMiB: Math.floor(memoryKiB / 1024), diskGiB: diskKiB / 2 ** 20 }]];
+    const { size } = await describeHost(ssh, addressOf(controlPlane, host));
+    return size === undefined ? [] : [[host, size]];
   };
   return (await Promise.all(hosts.map((host) => sizeOf(host).catch(ignoreFailure)))).flat();
 }

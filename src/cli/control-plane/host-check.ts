@@ -1,6 +1,7 @@
 import { releaseScript } from "../../plan/control-plane/balancer/index.ts";
 import { driftLines, type ControlPlaneDrift, planControlPlane } from "../../plan/control-plane/index.ts";
 import type { ControlPlanePlan } from "../../plan/control-plane/layout/index.ts";
+import type { HostNeeds } from "../../plan/control-plane/steps/index.ts";
 import { lastLines } from "../../system/process.ts";
 import { copyBinaries, refuseUnfitHosts } from "./prepare-hosts.ts";
 import { queryCluster } from "./query-cluster.ts";
@@ -28,12 +29,16 @@ export interface HostCheck {
  * @param requiresLogin whether each host must accept the SSH login
  * @throws with each host that denies the login, or each difference that blocks `up`
  */
-export async function compareHosts(settings: OperationSettings, requiresLogin: boolean): Promise<HostCheck> {
+export async function compareHosts(
+  settings: OperationSettings,
+  requiresLogin: boolean,
+  needs?: HostNeeds,
+): Promise<HostCheck> {
   const plan = planControlPlane(settings.controlPlane);
   const [response] = await Promise.all([
     queryCluster(settings, plan, timeoutSeconds),
     requiresLogin ? refuseUnreachableHosts(settings) : undefined,
-    refuseUnfitHosts(settings, plan),
+    refuseUnfitHosts(settings, plan, needs),
   ]);
   const report = response !== undefined && "value" in response ? response.value : undefined;
   const differences = response === undefined ? [] : driftLines(plan, response);

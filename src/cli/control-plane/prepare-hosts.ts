@@ -1,11 +1,14 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import type { Config } from "../../config/parse.ts";
+import { defaultsOf } from "../../config/schema/editions.ts";
 import { sendFile } from "../../engine/hosts/host-files.ts";
 import { Ssh, SshLoginError } from "../../engine/hosts/ssh.ts";
 import { type ControlPlanePlan, hostDirectory, type PlannedHost } from "../../plan/control-plane/layout/index.ts";
 import { releaseDirectory } from "../../plan/control-plane/members/index.ts";
 import {
   hostBinaries,
+  type HostNeeds,
   installMarker,
   preflightScript,
   stageReleaseScript,
@@ -34,12 +37,21 @@ async function onAllHosts(
   return results;
 }
 
+export function hostNeeds({ ingress: { expose }, edition }: Config): HostNeeds {
+  const ports = expose.hostPorts === true ? [expose.httpPort, expose.httpsPort] : [];
+  return { ports, refuses: defaultsOf(edition).fitsHosts };
+}
+
 /** @throws with each host that cannot be part of the cluster. Failed logins are left to the caller, or to the Pulumi CLI. */
-export async function refuseUnfitHosts(settings: OperationSettings, plan: ControlPlanePlan): Promise<void> {
+export async function refuseUnfitHosts(
+  settings: OperationSettings,
+  plan: ControlPlanePlan,
+  needs?: HostNeeds,
+): Promise<void> {
   if (settings.controlPlane.local) return;
   try {
     const context = { settings: settings.controlPlane, plan };
-    const results = await onAllHosts(settings, plan, (host) => preflightScript(context, host));
+    const results = await onAllHosts(settings, plan, (host) => preflightScript(context, host, needs));
     for (const warning of results.flatMap(({ stderr }) => stderr.match(/^warning: .*/gm) ?? [])) settings.log(warning);
   } catch (error) {
     if (!(error instanceof SshLoginError)) throw error;

@@ -7,7 +7,7 @@ import { readCiKubeconfig } from "../../engine/kubernetes/ci-kubeconfig.ts";
 import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { hostStepReferences, planControlPlane } from "../../plan/control-plane/index.ts";
 import { hostScripts } from "../../plan/control-plane/steps/index.ts";
-import { contentHash, formatProblem, mapOf, valueAt, withoutKeys } from "../../plan/util/index.ts";
+import { contentHash, formatProblem, mapOf, type Problem, valueAt, withoutKeys } from "../../plan/util/index.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import { engineOf, ignoreOutage, lacksKubeconfig } from "../open-engine.ts";
 import type { Run } from "../run.ts";
@@ -60,14 +60,15 @@ export async function skipUnchangedHosts(run: Run): Promise<Run> {
   const { controlPlane, owner } = stack.config({ secrets: "available" });
   if (controlPlane.mode !== "kubeadm") return run;
   const isCi = readCiKubeconfig(ownKubeconfig(workspace, stack.name, owner), stack.name, owner) !== undefined;
-  const failures = isCi ? [] : await loginFailures(controlPlane);
-  if ((!isCi && failures.length === 0) || !(await reachCluster(run))) return run;
+  const { failures, problems }: Logins = isCi ? { failures: [] } : await tryLogins(controlPlane);
+  const withHosts = { ...run, loginProblems: problems };
+  if ((!isCi && failures.length === 0) || !(await reachCluster(run))) return withHosts;
   const isDirect = (await engineOf(run)).engine === "direct";
   const { kubectl } = await openStackCluster(stack);
   const isUnchanged = await recordedHash(kubectl).then((hash) => hash === stepsHash(stack.config()), ignoreOutage);
   if (isUnchanged === false && isDirect)
     log("up needs SSH to all hosts, as the stack file or this version of quorum has steps that they have not run");
-  if (isUnchanged !== true) return run;
+  if (isUnchanged !== true) return withHosts;
   // The Pulumi CLI may have a key that is not known here.
   if (isDirect) for (const failure of failures) log(`warning: ${failure}`);
   log("no host step has changed, so the hosts are skipped");
@@ -84,13 +85,20 @@ export function offNodesOf(controlPlane: OperationSettings["controlPlane"], log:
   return new OffNodes(nodes, log);
 }
 
-async function loginFailures(controlPlane: OperationSettings["controlPlane"]): Promise<string[]> {
+interface Logins {
+  readonly failures: readonly string[];
+  /** Undefined if no login could be tried. */
+  readonly problems?: readonly Problem[];
+}
+
+async function tryLogins(controlPlane: OperationSettings["controlPlane"]): Promise<Logins> {
   try {
-    return (await loginProblems({ workspace, controlPlane })).map((problem) => formatProblem(problem));
+    const problems = await loginProblems({ workspace, controlPlane });
+    return { problems, failures: problems.map((problem) => formatProblem(problem)) };
   } catch (error) {
     if (error instanceof Interrupted) throw error;
     // This machine lacks the key, or the client.
-    return [(error as Error).message];
+    return { failures: [(error as Error).message] };
   }
 }
 

@@ -156,6 +156,18 @@ export const optionTable = {
   },
   member: { type: "string", value: "HOST", help: "with recover: repair only the etcd member of this host" },
   duration: { type: "string", value: "TIME", help: "lifetime of the token, such as 30m (default: 1h)" },
+  host: {
+    type: "string",
+    multiple: true,
+    value: "USER@HOST",
+    help: "a new server for the stack's own cluster, with :PORT if needed, or an SSH alias; repeat it for several",
+  },
+  domain: {
+    type: "string",
+    multiple: true,
+    value: "[SERVICE=]NAME",
+    help: "with --host, a name at which the app answers over HTTPS; repeat it for several",
+  },
   registry: {
     type: "string",
     value: "HOST",

@@ -61,6 +61,9 @@ const host = mapping({
   memoryMiB: memory(512, 67_108_864, 8192)
     .optional()
     .describe("Memory of the machine in MiB; if set, it is compared with the requirements of its components."),
+  architecture: choice(["amd64", "arm64"])
+    .optional()
+    .describe("CPU architecture of the machine, for which images are built. Default: amd64."),
   cpus: integer(1, 4096, 4).optional().describe("CPU cores of the machine."),
   diskGiB: volumeSize(1, 1_048_576, 40).optional().describe("Size of its disk in GiB."),
   schedulable: flag()

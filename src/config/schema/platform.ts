@@ -102,9 +102,9 @@ export const ingressSchema = mapping({
       "Gateway of every HTTPRoute. With a controller of the stack, it is created in quorum:namespaces.apps; otherwise it must exist.",
     ),
   acme: mapping({
-    email: text("an email address", "ops@example.com", /^[^\s@]+@[^\s@]+\.[^\s@]+$/, 254).describe(
-      "Contact of the ACME account.",
-    ),
+    email: text("an email address", "ops@example.com", /^[^\s@]+@[^\s@]+\.[^\s@]+$/, 254)
+      .optional()
+      .describe("Contact of the ACME account. Default: none."),
     issuer: label("the name of a ClusterIssuer", "letsencrypt")
       .default("letsencrypt")
       .describe("Name of the ClusterIssuer, for `tls.issuer`."),

@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { formatProblem, problemAt, type ProblemDetails, shellQuote } from "../../plan/util/index.ts";
-import type { Workspace } from "../../system/files.ts";
+import { type Workspace, writeAtomically } from "../../system/files.ts";
 import { knownAs } from "../../system/host-keys.ts";
 import { removeLeftovers } from "../../system/lock.ts";
 import { lastLines, type ProcessResult, runProcess } from "../../system/process.ts";
@@ -22,12 +22,17 @@ export interface HostAddress {
 /** The host denied the login, or is unreachable. */
 export class HostUnreachable extends Error {}
 
+interface LoginDetails extends ProblemDetails {
+  /** The fix for a host of `--host`, which is in no stack file yet. */
+  readonly optionFix?: string;
+}
+
 /** No script could start on a host. */
 export class SshLoginError extends HostUnreachable {
   /** The message after the host and its port. */
-  readonly details: ProblemDetails;
+  readonly details: LoginDetails;
 
-  constructor({ host, port }: HostAddress, details: ProblemDetails) {
+  constructor({ host, port }: HostAddress, details: LoginDetails) {
     super(formatProblem(problemAt(`host ${host}, port ${port},`, details)));
     this.details = details;
   }
@@ -134,7 +139,8 @@ export class Ssh {
 
   #pinnedHost(address: HostAddress, hostKey: string): string {
     const file = `${this.#knownHosts()}.${address.host}`;
-    writeFileSync(file, `${knownAs(address.host, address.port)} ${hostKey}\n`);
+    // Another connection to this host may be reading the file.
+    writeAtomically(file, `${knownAs(address.host, address.port)} ${hostKey}\n`);
     return file;
   }
 
@@ -150,7 +156,7 @@ export class Ssh {
   }
 }
 
-function explainFailure(address: HostAddress, result: ProcessResult, directory: string): ProblemDetails {
+function explainFailure(address: HostAddress, result: ProcessResult, directory: string): LoginDetails {
   const { host, port, user } = address;
   const reason = lastLines(result.stderr, 1).join("") || `ssh exited with code ${result.code}`;
   const where = `is not accessible as ${user}`;
@@ -171,13 +177,19 @@ function explainFailure(address: HostAddress, result: ProcessResult, directory: 
     return {
       rule: `${where}: its image only lets another user log in`,
       fix: `set quorum:controlPlane.ssh.user to ${other === "NONE" ? "the user that your provider names" : other}`,
+      optionFix: other === "NONE" ? "name the user that your provider names" : `name the user ${other}`,
     };
   if (/permission denied/i.test(result.stderr))
-    return { rule: `${where}: ${reason}`, fix: "set quorum:controlPlane.ssh to a user and key that the host accepts" };
+    return {
+      rule: `${where}: ${reason}`,
+      fix: "set quorum:controlPlane.ssh to a user and key that the host accepts",
+      optionFix: "add a key that the server accepts to your agent with ssh-add FILE, or name another user",
+    };
   if (/sudo/.test(result.stderr))
     return {
       rule: `${where}: ${reason}`,
       fix: `let ${user} use sudo without a password there, or set quorum:controlPlane.ssh.user to root`,
+      optionFix: `let ${user} use sudo without a password there, or name the user root`,
     };
   return {
     rule: `${where}: ${reason}`,

@@ -1,12 +1,16 @@
 import { isToolContext } from "../../local/tool-clusters.ts";
 import { mapOf, mapValues, withoutEmptyFields } from "../../plan/util/index.ts";
+import type { Domain } from "./domains.ts";
 import { withOwnDisk, withSmallRequests } from "./own-disk.ts";
+import { serverIngress } from "./servers.ts";
 
 export interface ClusterChoice {
   /** The kubeconfig context. */
   readonly context: string;
   /** The section of a cluster that the stack creates, instead of the context. */
   readonly controlPlane?: object | undefined;
+  /** The names of the app, if the stack creates its cluster on servers. */
+  readonly domains?: readonly Domain[] | undefined;
   /** File with the context. @default kubectl's own */
   readonly kubeconfig?: string | undefined;
   /** Registry for the images that the project builds. @default none, or a local one if the stack builds images */
@@ -30,7 +34,11 @@ export interface ClusterChoice {
 }
 
 /** Adds the cluster. In one that exists, the stack creates nothing outside its own namespaces, as it may be shared. */
-export function withCluster(sections: Readonly<Record<string, unknown>>, choice: ClusterChoice) {
+export function withCluster(
+  sections: Readonly<Record<string, unknown>>,
+  choice: ClusterChoice,
+): Readonly<Record<string, unknown>> {
+  if (isOnServers(choice)) return withServers(sections, choice);
   const { context, kubeconfig, mirror, isLocal = false, apart } = choice;
   const { images, ...others } =
     isLocal || choice.hasOneNode === true || isToolContext(context) ? withOwnDisk(sections) : sections;
@@ -53,8 +61,26 @@ export function withCluster(sections: Readonly<Record<string, unknown>>, choice:
   };
 }
 
-export const isOnThisMachine = ({ isLocal, controlPlane, context }: ClusterChoice): boolean =>
-  isLocal === true || controlPlane !== undefined || isToolContext(context);
+/** The platform's requests are the defaults, and images are built for the hosts' architecture. */
+function withServers(
+  sections: Readonly<Record<string, unknown>>,
+  { controlPlane, registry }: ClusterChoice,
+): Record<string, unknown> {
+  const { images, ...others } = withOwnDisk(sections);
+  const section = { ...withoutEmptyFields({ registry }), ...mapOf(images) };
+  return {
+    controlPlane,
+    ingress: serverIngress,
+    ...(Object.keys(section).length > 0 && { images: section }),
+    ...others,
+    monitoring: { ...serverMonitoring, ...("builds" in section && ownPage) },
+  };
+}
+
+export const isOnServers = ({ domains }: ClusterChoice): boolean => domains !== undefined;
+
+export const isOnThisMachine = ({ isLocal, context }: ClusterChoice): boolean =>
+  isLocal === true || isToolContext(context);
 
 /** Builds name the platform of ARM nodes, for when there is no cluster record. Nodes on this machine differ from one developer to the next. */
 function withPlatform(images: Readonly<Record<string, unknown>>, choice: ClusterChoice): object {
@@ -75,6 +101,15 @@ const ownMonitoring = {
   loki: { enabled: false },
   victoriaLogs: { enabled: true, cpuMillis: 20, storageGiB: 5 },
   zipkin: { cpuMillis: 20 },
+};
+
+/** Metrics, logs and alerts for a small server. */
+export const serverMonitoring = {
+  prometheus: { storageGiB: 5 },
+  alertmanager: { unattended: true },
+  loki: { enabled: false },
+  victoriaLogs: { enabled: true, storageGiB: 5 },
+  zipkin: { enabled: false },
 };
 
 /** A stack that builds images can also build quorum's page, which needs a fraction of Grafana's memory. */

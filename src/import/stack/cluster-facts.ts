@@ -25,13 +25,17 @@ interface Node {
   };
 }
 
-/** What a new stack has to know of its cluster. One that the stack creates has this machine as its only node. */
+/** What a new stack has to know of its cluster. One that the stack creates has this machine as its only node, unless it has servers. */
 export async function clusterFacts(
   stack: string,
   cluster: ClusterChoice,
 ): Promise<ClusterCapabilities & Pick<ClusterChoice, "apart">> {
   if (cluster.controlPlane !== undefined)
-    return { platforms: [machinePlatform], hasOneNode: true, hasPrometheus: false };
+    return {
+      platforms: cluster.platforms ?? [machinePlatform],
+      hasOneNode: cluster.isLocal === true,
+      hasPrometheus: false,
+    };
   const [isShared, capabilities] = await Promise.all([hasNamespaces(cluster), clusterCapabilities(cluster)]);
   if (!isShared) return capabilities;
   // Each project has a stack dev, so its name is part of the namespace.

@@ -57,7 +57,7 @@ export function certManagerObjects(
     podTemplate: { metadata: { labels: { "sidecar.istio.io/inject": "false" } } },
   };
   const acme = {
-    email,
+    ...(email !== undefined && { email }),
     server,
     ...(caCertificate !== undefined && { caBundle: Buffer.from(caCertificate).toString("base64") }),
     privateKeySecretRef: { name: `${issuer}-account` },

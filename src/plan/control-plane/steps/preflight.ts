@@ -1,12 +1,23 @@
 import { apiPort, cniFile, hostDirectory, type PlannedHost, type StepContext } from "../layout/index.ts";
-import { installCheckLines } from "./install.ts";
+import { installCheckLines, installMarker } from "./install.ts";
 import { kernelHasWireguard, wireguardScript } from "./wireguard.ts";
 import { lines, parseAddress, prelude, shellText } from "../../util/index.ts";
 
 const key = "quorum:controlPlane";
 
+/** Free space for the packages, Kubernetes' programs and the platform's images. */
+const freeGiB = 5;
+
+/** What a stack needs of its new nodes. */
+export interface HostNeeds {
+  /** The ports of the ingress controller. */
+  readonly ports: readonly number[];
+  /** Whether a port in use or a full disk is an error. Otherwise it is a warning. */
+  readonly refuses: boolean;
+}
+
 /** Changes nothing, and fails if the host cannot be part of the planned cluster. `up` runs it on all hosts before it changes one. */
-export function preflightScript(context: StepContext, host: PlannedHost): string {
+export function preflightScript(context: StepContext, host: PlannedHost, needs?: HostNeeds): string {
   return lines(
     prelude,
     ...installCheckLines(context.settings, host),
@@ -16,7 +27,13 @@ export function preflightScript(context: StepContext, host: PlannedHost): string
     ufwLines(context, host),
     `[ ! -e ${hostDirectory}/init.done ] && [ ! -e ${hostDirectory}/join.done ] || exit 0`,
     ...(host.role === "etcd" ? [] : endpointCheckLines(context, host)),
+    ...(host.role === "etcd" || needs === undefined ? [] : [roomCheckLines(host, needs)]),
   );
+}
+
+function roomCheckLines({ name, address }: PlannedHost, { ports, refuses }: HostNeeds): string {
+  const values = { host: name, address, marker: installMarker, hostFolder: hostDirectory, freeGiB };
+  return shellText("hosts/room-check.sh", { ...values, ports: ports.join(" "), refuses: String(refuses) });
 }
 
 const behindRouter = (address: string) => `ip -4 route get ${address} 2>/dev/null | grep -q ' via '`;

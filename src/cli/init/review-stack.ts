@@ -1,0 +1,53 @@
+import { appendFileSync } from "node:fs";
+import { refusals } from "../../../policy/check-policy.ts";
+import { violationLine } from "../../../policy/format.ts";
+import type { Config } from "../../config/parse.ts";
+import { evaluateRender } from "../../engine/session/enforce-policy.ts";
+import { Stack } from "../../engine/stack-file/load-stack.ts";
+import { stackText } from "../../import/stack/stack-file-text.ts";
+import { hostnamesOf, hostPortAddresses, stackIngresses } from "../../plan/ingress/index.ts";
+import { isPrivateAddress } from "../../plan/util/index.ts";
+import { Interrupted } from "../../system/errors.ts";
+import { capacityOf, reportCapacity } from "../control-plane/check-capacity.ts";
+import type { Log } from "../output.ts";
+
+/**
+ * Checks a new stack on own servers as `up` will, and prints what its owner does next.
+ *
+ * @throws if the app does not fit the servers; the file stays, as the fix may be in it
+ */
+export async function reviewStack(name: string, file: string, log: Log): Promise<void> {
+  const stack = new Stack({ stack: name });
+  const violations = await evaluateRender(stack, () => undefined).then(refusals, (error: unknown) => {
+    if (error instanceof Interrupted) throw error;
+    log(`warning: the stack is not checked, as it cannot be rendered yet: ${(error as Error).message}`);
+  });
+  // The policy stays mandatory: what the new stack violates becomes an exception, which its owner can see and remove.
+  const others = (violations ?? []).filter(({ rule }) => rule !== "backups");
+  for (const violation of others) log(`warning: accepted in quorum:policy.exceptions: ${violationLine(violation)}`);
+  const imported = others.map(({ rule, object }) => ({ rule, object, reason: "the app was imported like this" }));
+  const exceptions = [
+    { rule: "backups", object: "*", reason: "backups are not set up yet" },
+    ...new Map(imported.map((item) => [`${item.rule} ${item.object}`, item])).values(),
+  ];
+  if (violations?.length !== 0)
+    appendFileSync(file, stackText([], { policy: { exceptions } }).replace("config:\n", ""));
+  for (const line of nextSteps(name, stack.config())) log(line);
+  if (violations !== undefined) reportCapacity({ stack, log }, await capacityOf({ stack, log }, "file"));
+}
+
+function nextSteps(stack: string, config: Config): string[] {
+  const addresses = hostPortAddresses(config) ?? [];
+  const hostnames = Object.values(stackIngresses(config)).flatMap(hostnamesOf);
+  return [
+    ...hostnames.flatMap((name) => addresses.map((address) => `create the DNS record: ${name} A ${address}`)),
+    ...(hostnames.length === 0 ? [] : addresses.filter(isPrivateAddress)).map(
+      (address) =>
+        `warning: Let's Encrypt cannot reach the private address ${address}; if a public one leads to it, use that in the record, and add it to the host's addresses`,
+    ),
+    `to deploy it: npx quorum up --stack ${stack}`,
+    "the next two steps, in docs/guides/rented-servers.md:",
+    "  1. backups: the data of a lost server is lost too; add quorum:backup",
+    "  2. a receiver: no one is notified of alerts yet; replace unattended with receivers in quorum:monitoring.alertmanager",
+  ];
+}
