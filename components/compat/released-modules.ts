@@ -560,7 +560,8 @@ export { etcdTicketScript } from "../../src/plan/control-plane/steps/etcd-host-s
 export { etcdManifest, placeholders } from "../../src/plan/control-plane/members/etcd-manifest.ts";
 
 // plan/control-plane/etcd-members plan/control-plane/host-paths plan/control-plane/host-steps plan/control-plane/kubeadm-config plan/control-plane/layout/host-paths plan/control-plane/layout/index
-export { adminKubeconfig, criSocket, discoveryFile, hostDirectory as hostFolder, manifests, patchesDirectory as patchesFolder, pki, rereadKubeconfig, sealCertificate, sealKey, sshAnnotation } from "../../src/plan/control-plane/layout/host-paths.ts";
+export { adminKubeconfig, criSocket, discoveryFile, hostDirectory as hostFolder, manifests, patchesDirectory as patchesFolder, pki, sealCertificate, sealKey, sshAnnotation } from "../../src/plan/control-plane/layout/host-paths.ts";
+export { rereadKubeconfig } from "../../src/plan/control-plane/layout/internal-endpoint.ts";
 
 // plan/control-plane/etcd-members plan/control-plane/layout/etcd-members
 export { firstPorts, portStep } from "../../src/plan/control-plane/layout/etcd-members.ts";

@@ -65,8 +65,8 @@ function claimFor({ stack, options }: Run): Parameters<typeof readEngineRecord>[
 
 /** Whether the stack's own hosts are not a cluster yet, or this checkout has not read their kubeconfig. */
 export function lacksKubeconfig({ stack }: Run): boolean {
-  const { controlPlane, owner } = stack.config();
-  return controlPlane.mode === "kubeadm" && !existsSync(ownKubeconfig(workspace, stack.name, owner));
+  const config = stack.config();
+  return config.controlPlane.mode === "kubeadm" && !existsSync(ownKubeconfig(workspace, stack.name, config));
 }
 
 /** @returns undefined without a kubeconfig */

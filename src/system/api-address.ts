@@ -3,8 +3,11 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { attempt } from "../plan/util/index.ts";
+import { internalApiName } from "../plan/control-plane/layout/index.ts";
 
 const connectMilliseconds = 2000;
+const serverLine = /^ +server: https:\/\/([\w.-]+):(\d+)$/m;
+const serversComment = /^# API servers: (.+)\n/;
 
 /** The result for each server, so that a command waits for a silent address only once. */
 const probed = new Map<string, Promise<readonly string[]>>();
@@ -18,22 +21,42 @@ const probed = new Map<string, Promise<readonly string[]>>();
  */
 export function answeringServerFlags(kubeconfig: string, isStale = false): Promise<readonly string[]> {
   const text = attempt(() => readFileSync(kubeconfig, "utf8")) ?? "";
-  const [, name, port] = /^ +server: https:\/\/([\w.-]+):(\d+)$/m.exec(text) ?? [];
-  if (name === undefined || text.match(/\b(server|tls-server-name|proxy-url):/g)?.length !== 1)
-    return Promise.resolve([]);
-  const server = `${name}:${port}`;
-  const flags = (isStale ? undefined : probed.get(server)) ?? probe(name, Number(port));
-  probed.set(server, flags);
+  const [, host, port] = serverLine.exec(text) ?? [];
+  const listed = serversComment.exec(text)?.[1]?.split(" ");
+  const isPlain = text.match(/\b(server|tls-server-name|proxy-url):/g)?.length === (listed === undefined ? 1 : 2);
+  if (host === undefined || !isPlain) return Promise.resolve([]);
+  const key = JSON.stringify([host, port, listed]);
+  const flags =
+    (isStale ? undefined : probed.get(key)) ??
+    (listed === undefined ? probeName(host, Number(port)) : probeListed(host, Number(port), listed));
+  probed.set(key, flags);
   return flags;
 }
 
-async function probe(name: string, port: number): Promise<string[]> {
+/** The address in a kubeconfig for the internal name of the API; undefined for other kubeconfigs. */
+export const internalServerOf = (kubeconfig: string): string | undefined =>
+  kubeconfig.includes(`tls-server-name: ${internalApiName}`) ? serverLine.exec(kubeconfig)?.[1] : undefined;
+
+/** Lists the addresses of all API servers in such a kubeconfig. Its format has no field for them, so they are a comment. */
+export const withServers = (kubeconfig: string, servers: readonly string[]): string =>
+  `# API servers: ${servers.join(" ")}\n${kubeconfig.replace(serversComment, "")}`;
+
+async function probeName(name: string, port: number): Promise<string[]> {
   const found = await dns.lookup(name, { all: true, family: 4 }).catch(() => []);
   if (found.length < 2) return [];
   const answers = await Promise.all(found.map(({ address }) => accepts(address, port)));
   const chosen = found[answers.indexOf(true)];
-  if (chosen === undefined || !answers.includes(false)) return [];
-  return ["--server", `https://${chosen.address}:${port}`, "--tls-server-name", name];
+  return chosen === undefined || !answers.includes(false) ? [] : serverFlags(chosen.address, port, name);
+}
+
+async function probeListed(own: string, port: number, listed: readonly string[]): Promise<string[]> {
+  for (const address of listed.toSorted((a, b) => Number(b === own) - Number(a === own)))
+    if (await accepts(address, port)) return serverFlags(address, port, internalApiName);
+  return [];
+}
+
+function serverFlags(address: string, port: number, name: string): string[] {
+  return ["--server", `https://${address}:${port}`, "--tls-server-name", name];
 }
 
 async function accepts(host: string, port: number): Promise<boolean> {

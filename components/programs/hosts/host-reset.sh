@@ -8,6 +8,7 @@ if [ -e @hostFolder@/network.sh ]; then sed -n 's/^route replace \([^ ]*\) .*/ro
 ip link delete flannel.1 2>/dev/null || true
 if [ -e @hostFolder@/network/wireguard.sh ]; then
   systemctl disable --now quorum-wireguard >/dev/null 2>&1 || true
+  ! grep -q ' @apiName@$' /etc/hosts || sed -i '/ @apiName@$/d' /etc/hosts || true
   ip link delete quorum-wg 2>/dev/null || true
   sed -n 's/^ip route replace blackhole/route del blackhole/p' @hostFolder@/network/wireguard.sh | ip -batch - 2>/dev/null || true
 fi

@@ -3,7 +3,7 @@ import { HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
 import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { planControlPlane } from "../../plan/control-plane/index.ts";
-import { adminKubeconfig, hostDirectory } from "../../plan/control-plane/layout/index.ts";
+import { hostDirectory, printKubeconfig } from "../../plan/control-plane/layout/index.ts";
 import { lines, shellQuote } from "../../plan/util/index.ts";
 import { writePrivate } from "../../system/files.ts";
 import { addressOf, type OperationSettings, runOn } from "./run-operation.ts";
@@ -15,14 +15,12 @@ import { addressOf, type OperationSettings, runOn } from "./run-operation.ts";
 export async function fetchKubeconfig(controlPlane: OperationSettings["controlPlane"], stack: string): Promise<void> {
   const plan = planControlPlane(controlPlane);
   // With a wrong address, that of another cluster must not replace the stack's.
-  const script = lines(
-    `[ "$(cat ${hostDirectory}/cluster)" = ${shellQuote(plan.clusterName)} ] || exit 1`,
-    `cat ${adminKubeconfig}`,
-  );
+  const check = `[ "$(cat ${hostDirectory}/cluster)" = ${shellQuote(plan.clusterName)} ] || exit 1`;
   using ssh = new Ssh(workspace);
   const file = kubeconfigFile(workspace, stack);
   const others = plan.hosts.filter(({ name, role }) => role === "control-plane" && name !== plan.first.name);
-  for (const { name } of [plan.first, ...others]) {
+  for (const { name, address, sshAddress = address } of [plan.first, ...others]) {
+    const script = lines(check, printKubeconfig(sshAddress));
     try {
       const { code, stdout } = await runOn(ssh, addressOf(controlPlane, name), script);
       if (code === 0 && stdout.includes("clusters")) writePrivate(file, stdout);

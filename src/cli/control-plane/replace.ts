@@ -2,7 +2,7 @@ import { realpathSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { Ssh } from "../../engine/hosts/ssh.ts";
 import { getItems } from "../../engine/kubernetes/read-objects.ts";
-import type { PlannedHost } from "../../plan/control-plane/layout/index.ts";
+import { internalEndpoint, type PlannedHost } from "../../plan/control-plane/layout/index.ts";
 import type { HostFindings } from "../../plan/control-plane/members/index.ts";
 import { isJoining, machinesOf, replaceOperation, replaceProblems } from "../../plan/control-plane/operations/index.ts";
 import { listOf, mapOf, oneProblem, refuse, shellQuote, valueAt } from "../../plan/util/index.ts";
@@ -102,8 +102,9 @@ async function checkNewAddress(context: OperationContext, host: PlannedHost, fou
   // A node stays Ready for up to a minute after its loss.
   if (trueCondition(node, "Ready") !== undefined && (await hasKubelet(context, previous)))
     refuseAddress(`the host still runs at ${previous}`, "back up its volumes and turn it off, or set the address back");
+  const reason = plan.endpoint === internalEndpoint ? "" : ` first, as hosts join at ${plan.endpoint}`;
   log(
-    `${name} moves from ${previous} to ${address}: update the DNS records of \`npx quorum plan --stack ${stack.name}\` first, as hosts join at ${plan.endpoint}`,
+    `${name} moves from ${previous} to ${address}: update the DNS records of \`npx quorum plan --stack ${stack.name}\`${reason}`,
   );
 }
 

@@ -59,7 +59,7 @@ export async function skipUnchangedHosts(run: Run): Promise<Run> {
   if (stack.config().controlPlane.mode !== "kubeadm") return run;
   const { controlPlane, owner } = stack.config({ secrets: "available" });
   if (controlPlane.mode !== "kubeadm") return run;
-  const isCi = readCiKubeconfig(ownKubeconfig(workspace, stack.name, owner), stack.name, owner) !== undefined;
+  const isCi = readCiKubeconfig(ownKubeconfig(workspace, stack.name, stack.config()), stack.name, owner) !== undefined;
   const { failures, problems }: Logins = isCi ? { failures: [] } : await tryLogins(controlPlane);
   const withHosts = { ...run, loginProblems: problems };
   if ((!isCi && failures.length === 0) || !(await reachCluster(run))) return withHosts;

@@ -228,7 +228,7 @@ export const controlPlaneSchema = z.discriminatedUnion(
         .optional()
         .register(aliases, { names: ["controlPlaneEndpoint"] })
         .describe(
-          "Address of the API server for nodes and clients. Required with several control-plane hosts and no load balancer of the stack.",
+          "Address of the API server for nodes and clients. Default: the stack's load balancer, or with the plugin wireguard a name in each host's /etc/hosts. Otherwise required with several control-plane hosts.",
         ),
       balancer: balancer.default({ kind: "given" }).describe("Load balancer in front of the API servers."),
       ssh: mapping({

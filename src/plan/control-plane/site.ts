@@ -1,4 +1,4 @@
-import type { Certificate, ControlPlanePlan, KubeadmSettings } from "./layout/index.ts";
+import { type Certificate, type ControlPlanePlan, internalEndpoint, type KubeadmSettings } from "./layout/index.ts";
 import { list } from "../util/index.ts";
 
 export { type OpenPort, openPorts } from "./firewall.ts";
@@ -37,6 +37,7 @@ export function recoveryItems(plan: Kept): RecoveryItem[] {
   const directory = "/etc/kubernetes/quorum";
   const members = plan.hosts.filter(({ role }) => role === "control-plane").map(({ name }) => name);
   const name = plan.endpoint.split(":")[0] ?? "";
+  const isInternal = plan.endpoint === internalEndpoint;
   const own = plan.balancer === undefined ? "your own load balancer" : `${directory}/balancer on ${list(members)}`;
   return [
     {
@@ -51,12 +52,15 @@ export function recoveryItems(plan: Kept): RecoveryItem[] {
     { what: "kubeadm's configuration, patches, audit policy", where: `${directory} on every host` },
     { what: "etcd snapshots", where: "the store of quorum:controlPlane.etcd.backup, outside the cluster" },
     { what: "the private key that decrypts them", where: "with two people or in two places, never in the cluster" },
-    { what: "DNS records", where: `${name} and the stack's hostnames; in the zone at your DNS provider` },
+    {
+      what: "DNS records",
+      where: `${isInternal ? "" : `${name} and `}the stack's hostnames; in the zone at your DNS provider`,
+    },
     {
       what: "addresses and reservations of hosts, pods, Services",
       where: "quorum:controlPlane in the stack file; your DHCP and routers",
     },
-    { what: "load balancers", where: `${plan.endpoint}: ${own}` },
+    ...(isInternal ? [] : [{ what: "load balancers", where: `${plan.endpoint}: ${own}` }]),
     {
       what: "administrators' kubeconfigs",
       where: "/etc/kubernetes/admin.conf on control-plane hosts; .quorum/<stack>.kubeconfig after npx quorum up",

@@ -1,4 +1,4 @@
-import { type ControlPlanePlan, type PlannedHost, publicAddressOf } from "./layout/index.ts";
+import { type ControlPlanePlan, type PlannedHost, publicAddressOf, internalEndpoint } from "./layout/index.ts";
 import { isPrivateAddress, parseAddress } from "../util/index.ts";
 
 /** What a plan shows of the stack that runs on its hosts. */
@@ -31,7 +31,7 @@ export function dnsRecords(
   const ingress =
     ingressPorts.length > 0 ? hosts.map(recordOf).join(", ") : "the load balancer of the ingress controller";
   return [
-    ...(parseAddress(api) === undefined ? [ofApi] : []),
+    ...(parseAddress(api) === undefined && endpoint !== internalEndpoint ? [ofApi] : []),
     ...hostnames.map((name): [string, string] => [name, ingress]),
   ];
 }

@@ -107,6 +107,32 @@ describe.skipIf(!hasNamespaces)("hosts behind a router", () => {
     expect(ports()).toBe("9100 30056");
   });
 
+  test("resolve the API's name to all of its servers, after growth and after a reboot", async () => {
+    const hosts = await RoutedHosts.start(1, 2, 3);
+    const ofProxy = "/var/lib/kubelet/pods/1/etc-hosts";
+    const servers = (on: number, file = "/etc/hosts") =>
+      hosts.run(on, `sed -n 's/^192.0.2.\\(.\\) api.quorum.internal$/\\1/p' ${file} | xargs`);
+    const one = stack("wireguard", {});
+    hosts.up(one);
+    expect(hosts.run(1, "getent hosts api.quorum.internal")).toMatch(/^192.0.2.1 /);
+    hosts.run(
+      1,
+      `mkdir -p $(dirname ${ofProxy}); sed '1i# Kubernetes-managed hosts file (host network).' /etc/hosts >${ofProxy}`,
+    );
+
+    const all = { a: { address: "192.0.2.1" }, b: { address: "192.0.2.2" }, c: { address: "192.0.2.3" } };
+    const three = stack("wireguard", {}, { hosts: all });
+    expect(three.plan.endpoint).toBe(one.plan.endpoint);
+    hosts.up(three);
+    expect([servers(1), servers(1, ofProxy), servers(3)]).toEqual(["1 2 3", "1 2 3", "1 2 3"]);
+
+    hosts.run(3, "touch /etc/kubernetes/quorum/join.done; printf '127.0.0.1 localhost' >/etc/hosts");
+    hosts.powerOff(3);
+    hosts.powerOn(3);
+    await expect.poll(() => servers(3), { timeout: 30_000 }).toBe("3 1 2");
+    expect(hosts.run(3, "head -n 1 /etc/hosts")).toBe("127.0.0.1 localhost");
+  });
+
   test("connect pods through WireGuard, so that the router reads nothing", async () => {
     const hosts = await RoutedHosts.start(1, 2);
     const printed = hosts.up(stack("wireguard", { b: 2 }));

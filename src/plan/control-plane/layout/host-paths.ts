@@ -10,14 +10,6 @@ export const sshAnnotation = "quorum.dev/ssh-address";
 /** Static pods of a host. */
 export const manifests = "/etc/kubernetes/manifests";
 export const adminKubeconfig = "/etc/kubernetes/admin.conf";
-/**
- * After certificates are renewed: the next `up` reads the kubeconfig again, and until then previews and `down` already
- * use the new one.
- */
-export const rereadKubeconfig = [
-  `for file in /var/lib/quorum/steps/*-kubeconfig.stdout; do [ ! -e "$file" ] || cat ${adminKubeconfig} >"$file"; done`,
-  "rm -f /var/lib/quorum/steps/*-kubeconfig.sha256",
-];
 export const pki = "/etc/kubernetes/pki";
 /**
  * A host's certificate that tickets are sealed to. It persists after the join, so that the step's output is the same in

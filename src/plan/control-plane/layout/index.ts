@@ -23,3 +23,4 @@ export { releaseProblems } from "./release-checks.ts";
 export * from "./requirements.ts";
 export * from "./topology.ts";
 export { compareVersions, minorOf, parseVersion, type Version } from "./kubernetes-versions.ts";
+export { internalApiName, internalEndpoint, printKubeconfig, rereadKubeconfig } from "./internal-endpoint.ts";

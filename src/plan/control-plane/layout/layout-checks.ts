@@ -1,6 +1,5 @@
 import { apiInstances, etcdMembers, etcdModeOf, portStep } from "./etcd-members.ts";
 import { byName, type HostSettings, isNode, type KubeadmSettings } from "./host-settings.ts";
-import { givenEndpoint } from "./given-endpoint.ts";
 import type { Placement } from "./failure-impact.ts";
 import { list, oneProblem, type Problem, problemAt } from "../../util/index.ts";
 
@@ -117,7 +116,7 @@ function balancerProblems(settings: KubeadmSettings, placements: readonly Placem
   }
   if (balancer?.kind === "haproxy") return [];
   const ports = instances.map(({ ports: { api } }) => api);
-  const endpoint = givenEndpoint(settings);
+  const { endpoint } = settings;
   if (endpoint !== undefined && !ports.some((port) => endpoint === `${item.address}:${port}`)) return [];
   return oneProblem(`${key}.balancer`, {
     value: "not set",

@@ -7,6 +7,7 @@ import {
   type PlannedHost,
   rereadKubeconfig,
   type StepContext,
+  internalEndpoint,
 } from "../layout/index.ts";
 import { balancerHost, balancerScript, unusedAddressScript } from "../balancer/index.ts";
 import { initDocuments, toYaml } from "../hardening/index.ts";
@@ -17,7 +18,7 @@ import {
   type OperationStep,
   servingCertificateLines,
 } from "../members/index.ts";
-import { kubeconfigStep } from "../steps/index.ts";
+import { kubeconfigStep, networkScript } from "../steps/index.ts";
 import type { ControlPlaneStatus } from "./cluster-state.ts";
 import { indent, lines, prelude, putFile, shellText } from "../../util/index.ts";
 
@@ -49,6 +50,11 @@ export function endpointOperation(context: StepContext, status: ControlPlaneStat
       script: certificateScript(context, host),
     })),
     ...balancerSteps(context, previous),
+    ...(endpoint === internalEndpoint ? hosts : []).map((host) => ({
+      host: host.name,
+      what: `adds ${endpointHost(endpoint)} to /etc/hosts`,
+      script: networkScript(context, host),
+    })),
     ...hosts.map(({ name }) => ({
       host: name,
       what: `checks that the API responds at ${endpoint}`,

@@ -4,6 +4,7 @@ import {
   type EtcdMember,
   hostDirectory,
   waitForKubeadmLines,
+  internalApiName,
 } from "../layout/index.ts";
 import { endSeconds, etcdFunctions, podFunctionsOf } from "../members/index.ts";
 import { removeFirewall } from "../steps/index.ts";
@@ -127,6 +128,7 @@ export function resetScript({ clusterName }: ControlPlanePlan, host: LeavingHost
       hostFolder: hostDirectory,
       cluster: shellQuote(clusterName),
       removeFirewall,
+      apiName: internalApiName,
     }),
   );
 }

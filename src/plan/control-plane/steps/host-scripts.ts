@@ -1,5 +1,11 @@
 import { balancerScript } from "../balancer/index.ts";
-import type { ControlPlanePlan, PlannedHost, StepContext } from "../layout/index.ts";
+import {
+  type ControlPlanePlan,
+  internalEndpoint,
+  type PlannedHost,
+  printKubeconfig,
+  type StepContext,
+} from "../layout/index.ts";
 import { encryptScript, settleScript } from "../hardening/index.ts";
 import { authoritiesScript, etcdHostScript, etcdTicketScript } from "./etcd-host-step.ts";
 import { firewallScript } from "./firewall-step.ts";
@@ -53,9 +59,11 @@ export function hostScripts(context: StepContext): HostScript[] {
     encrypt: (host) => ({ host, script: encryptScript(context, host), input: nameOf("init", first) }),
     settle: (host) => ({ host, script: settleScript(context, host), input: nameOf("init", first) }),
   };
+  const kubeconfig =
+    plan.endpoint === internalEndpoint ? printKubeconfig(first.sshAddress ?? first.address) : kubeconfigScript;
   return orderSteps(plan).flatMap(({ action, of }) => [
     { name: nameOf(action, of), ...scripts[action](of) },
-    ...(action === "init" ? [{ name: kubeconfigStep, host: of, script: kubeconfigScript }] : []),
+    ...(action === "init" ? [{ name: kubeconfigStep, host: of, script: kubeconfig }] : []),
   ]);
 }
 

@@ -15,6 +15,8 @@ import {
   sealKey,
   sshAnnotation,
   type StepContext,
+  internalApiName,
+  internalEndpoint,
 } from "../layout/index.ts";
 import { eventsProbeLines } from "../members/index.ts";
 import {
@@ -113,7 +115,11 @@ export function networkScript(context: StepContext, host: PlannedHost): string {
     prelude,
     ...(settings.local ? [] : routerCheckLines(context, host)),
     ...(isOverlay ? overlayLines(context, host) : [putFile(cniFile, "600", cniConflist(host))]),
-    putFile(script, "755", networkFile(host, isOverlay ? [] : plan.hosts, settings.network.podSubnet)),
+    putFile(
+      script,
+      "755",
+      networkFile(host, isOverlay ? [] : plan.hosts, settings.network.podSubnet) + apiNameScript(plan, host),
+    ),
     script,
     ...(settings.local
       ? []
@@ -138,6 +144,17 @@ export function networkScript(context: StepContext, host: PlannedHost): string {
           `{ systemctl daemon-reload && systemctl enable --quiet ${unit} && systemctl restart ${unit}; } 2>/dev/null || echo "no systemd here: have '${script} watch' run from boot on" >&2`,
         ]),
   );
+}
+
+function apiNameScript({ endpoint, hosts }: ControlPlanePlan, host: PlannedHost): string {
+  if (endpoint !== internalEndpoint) return "";
+  const servers = hosts.filter(({ role }) => role === "control-plane").map(({ address }) => address);
+  return shellText("hosts/api-name.sh", {
+    name: internalApiName,
+    hostFolder: hostDirectory,
+    servers: servers.join(" "),
+    ownFirst: servers.toSorted((a, b) => Number(b === host.address) - Number(a === host.address)).join(" "),
+  });
 }
 
 /**

@@ -8,6 +8,7 @@ import {
   sealCertificate,
   sealKey,
   type StepContext,
+  internalEndpoint,
 } from "../layout/index.ts";
 import { balancerAuthorityLines, balancerJoinLines } from "../balancer/index.ts";
 import { initDocuments, joinDocument, memberReads, sealEncryption, toYaml } from "../hardening/index.ts";
@@ -102,6 +103,8 @@ export function joinScript(context: StepContext, host: PlannedHost): string {
         ]
       : []),
     `: > ${directory}.done`,
+    // This puts the host's own API server first.
+    ...(plan.endpoint === internalEndpoint ? [`${hostDirectory}/network.sh`] : []),
     // Only a member receives tickets later.
     `rm -rf ${directory}${member ? "" : ` ${sealKey}`}`,
   );

@@ -1,4 +1,11 @@
-import { apiPort, cniFile, hostDirectory, type PlannedHost, type StepContext } from "../layout/index.ts";
+import {
+  apiPort,
+  cniFile,
+  hostDirectory,
+  type PlannedHost,
+  type StepContext,
+  internalEndpoint,
+} from "../layout/index.ts";
 import { installCheckLines, installMarker } from "./install.ts";
 import { kernelHasWireguard, wireguardScript } from "./wireguard.ts";
 import { lines, parseAddress, prelude, shellText } from "../../util/index.ts";
@@ -112,7 +119,7 @@ function endpointCheckLines({ plan: { balancer, endpoint } }: StepContext, host:
           `! ${behindRouter(balancer.address)} || fail "${key}.balancer.address is ${balancer.address}, but ${host.name} reaches it through a router, and a virtual IP needs one layer-2 network; remove the load balancer, and set endpoint to a DNS name with the address of each control-plane host"`,
         ]
       : []),
-    ...(parseAddress(name) === undefined
+    ...(parseAddress(name) === undefined && endpoint !== internalEndpoint
       ? [
           `getent hosts ${name} >/dev/null || fail "${key}.endpoint is ${endpoint}, but ${host.name} cannot resolve that name; create the DNS records that 'npx quorum plan' lists"`,
         ]
