@@ -15,7 +15,7 @@ type GivenControlPlane = z.infer<typeof controlPlaneSchema>;
 /** A control plane with the defaults of the stack file's edition, and the recorded network of its cluster. */
 export function completeControlPlane(
   given: GivenControlPlane,
-  { enforcePolicies, kubeProxyCpuMillis, hasFirewall, shutsDownGracefully }: EditionDefaults,
+  { enforcePolicies, kubeProxyCpuMillis, requestsMeasuredUse, hasFirewall, shutsDownGracefully }: EditionDefaults,
   cluster: ClusterRecord | undefined,
   hasMetallb = false,
 ) {
@@ -34,6 +34,7 @@ export function completeControlPlane(
       network: complete,
       ...(kubeProxyCpuMillis !== undefined && { kubeProxyCpuMillis }),
       ...(shutsDownGracefully && !given.local && { shutsDownGracefully }),
+      ...(requestsMeasuredUse && !given.local && { requestsMeasuredUse }),
       ...(hasMetallb && { hasMetallb }),
     };
   }

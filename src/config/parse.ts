@@ -50,6 +50,7 @@ import { type Images, type PolicyConfig, type SectionName, sections, type Securi
 import { givenKeys, namesIn, type Raw } from "./values.ts";
 import { rawConfigWarnings } from "./warnings.ts";
 import { withClusterRegistry } from "./cluster-registry.ts";
+import { type MeasuredRequests, measuredRequests } from "../plan/capacity/index.ts";
 
 export { imageCatalog } from "./catalog.ts";
 
@@ -57,6 +58,7 @@ export { imageCatalog } from "./catalog.ts";
 export interface Config extends Omit<Sections, "requestedParts" | "scrapeJobs"> {
   readonly owner: string | undefined;
   readonly edition: number;
+  readonly measuredRequests?: MeasuredRequests;
   /** Whether the stack is deleted as a whole, such as that of a pull request. @default false */
   readonly ephemeral?: boolean;
   /** Keys of the volumes, manifests and charts that say `backup: false`, which is also the default. */
@@ -147,6 +149,7 @@ export function parseConfig(given: Raw, options: ParseOptions = {}): Config {
   return {
     ...withDefaults(known, { owner, policy, catalog, edition }),
     edition,
+    ...("requestsMeasuredUse" in known.controlPlane && { measuredRequests: measuredRequests(known, raw) }),
     ...(raw["ephemeral"] === true && { ephemeral: true }),
     withoutBackup: withoutBackup(raw),
     warnings: [...warnings, ...rawConfigWarnings(raw), ...databaseWarnings(known), ...plainClientWarnings(known)],

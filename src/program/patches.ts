@@ -27,7 +27,7 @@ interface DeclaredObject extends Omit<PatchedObject, "namespace"> {
   readonly props: Mapping;
 }
 
-const later: ChangeLater = (value, change) => pulumi.output(value as pulumi.Input<object>).apply(change);
+export const later: ChangeLater = (value, change) => pulumi.output(value as pulumi.Input<object>).apply(change);
 
 /** `quorum:patches`: the user's changes to any object, regardless of the component or chart that creates it. */
 export class ObjectPatches {

@@ -16,6 +16,7 @@ import { meshExclusions } from "./traffic.ts";
 import { isRollback, keepsJobs } from "../config/rollback-run.ts";
 import { isPulumiEngine } from "./supervisor.ts";
 import { suspendJobs } from "./suspend-jobs.ts";
+import { useMeasuredRequests } from "./measured-requests.ts";
 
 interface TransformationInputs {
   readonly services: CreatedServices;
@@ -34,6 +35,7 @@ export function objectTransformations(
     isRollback(pulumi.runtime.allConfig()) &&
       suspendJobs(Object.keys(config.jobs), keepsJobs(pulumi.runtime.allConfig())),
     isPulumiEngine() && ignoreJobFields,
+    config.measuredRequests !== undefined && useMeasuredRequests(config.measuredRequests),
     // Before the labels, so that no patch can remove those that the stack finds its objects with.
     patches.transform,
     labelObjects(stack, config.owner),

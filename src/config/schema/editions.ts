@@ -56,6 +56,8 @@ export interface EditionDefaults {
   readonly hasExporters: boolean;
   /** CPU request of kube-proxy on own hosts. kubeadm gives it none. */
   readonly kubeProxyCpuMillis: number | undefined;
+  /** Whether the platform on own servers requests what it was measured to use, instead of its limits. */
+  readonly requestsMeasuredUse: boolean;
   /** Whether own hosts close the cluster's ports to other machines. */
   readonly hasFirewall: boolean;
   /** Whether own hosts delay a shutdown until their pods have ended. */
@@ -94,6 +96,7 @@ const first: EditionDefaults = {
   protectsMigrations: false,
   hasExporters: false,
   kubeProxyCpuMillis: undefined,
+  requestsMeasuredUse: false,
   hasFirewall: false,
   shutsDownGracefully: false,
   surgesIngress: false,
@@ -134,6 +137,7 @@ const fourth: EditionDefaults = {
   protectsMigrations: true,
   hasExporters: true,
   kubeProxyCpuMillis: 50,
+  requestsMeasuredUse: true,
   hasFirewall: true,
   shutsDownGracefully: true,
   surgesIngress: true,

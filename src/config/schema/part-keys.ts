@@ -3,10 +3,12 @@ import { cpu, memory, volumeSize } from "./quantities.ts";
 import { flag, text } from "./shapes.ts";
 
 export const cpuMillis = ({ cpuMillis: given }: { readonly cpuMillis: number }) =>
-  cpu(1, 256_000, given).default(given).describe("CPU request in millicores.");
+  cpu(1, 256_000, given).default(given).describe("CPU request in millicores. Own servers may have a lower default.");
 /** For components that are sized by the cluster, the default is the minimum. */
 export const memoryMiB = (min: number, { memoryMiB: given }: { readonly memoryMiB: number }) =>
-  memory(min, 4_194_304, given).default(given).describe("Memory request and limit in MiB.");
+  memory(min, 4_194_304, given)
+    .default(given)
+    .describe("Memory request and limit in MiB. Unless it is set, own servers may request less.");
 export const storageGiB = ({ storageGiB: given }: { readonly storageGiB: number }) =>
   volumeSize(1, 65_536, given).default(given).describe("Size of each volume in GiB.");
 export const enabled = flag()

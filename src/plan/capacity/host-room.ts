@@ -5,6 +5,7 @@ import {
   type KubeadmSettings,
   type Placement,
   reservedOf,
+  controllerCpuMillis,
 } from "../control-plane/layout/index.ts";
 import { mapOf } from "../util/index.ts";
 import { eachResource, parseRequests, type Requests, totalOf } from "./requests.ts";
@@ -47,7 +48,7 @@ export function hostRooms(
     if (takesPods && (cpus === 0 || memoryMiB === 0)) return undefined;
     const taken = totalOf([
       ...reservations(reservedByHand(settings, host), given?.cpus ?? cpus, given?.memoryMiB ?? memoryMiB),
-      ...plan.placements.filter((placement) => placement.host === name).map(staticPods),
+      ...plan.placements.filter((placement) => placement.host === name).map((each) => staticPods(each, settings)),
       { cpuMillis: settings.kubeProxyCpuMillis ?? 0, memoryMiB: 0 },
     ]);
     const size = { cpuMillis: cpus * 1000, memoryMiB };
@@ -71,9 +72,13 @@ function reservations(
 }
 
 /** The requests in kubeadm's manifests. */
-function staticPods({ etcd, events, apiServers, controllerManagers, schedulers }: Placement): Requests {
+function staticPods(
+  { etcd, events, apiServers, controllerManagers, schedulers }: Placement,
+  settings: KubeadmSettings,
+): Requests {
+  const { "kube-controller-manager": ofManager, "kube-scheduler": ofScheduler } = controllerCpuMillis(settings);
   return {
-    cpuMillis: 250 * apiServers + 200 * controllerManagers + 100 * (schedulers + etcd + events),
+    cpuMillis: 250 * apiServers + ofManager * controllerManagers + ofScheduler * schedulers + 100 * (etcd + events),
     memoryMiB: 100 * (etcd + events),
   };
 }

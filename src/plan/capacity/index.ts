@@ -1,3 +1,4 @@
 export { type Capacity, capacityTable, compareCapacity } from "./capacity.ts";
 export { hostRooms, type Machine } from "./host-room.ts";
 export { stackRequests } from "./stack-requests.ts";
+export { type MeasuredRequests, measuredRequests } from "./measured-requests.ts";

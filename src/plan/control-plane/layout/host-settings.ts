@@ -145,6 +145,8 @@ export interface KubeadmSettings extends HardeningSettings {
   readonly kubeProxy: Readonly<Record<string, unknown>>;
   /** CPU request of kube-proxy, in millicores, unless it already has one. @default none, as with kubeadm */
   readonly kubeProxyCpuMillis?: number | undefined;
+  /** Whether controller managers and schedulers request less CPU than kubeadm gives them. @default false */
+  readonly requestsMeasuredUse?: boolean | undefined;
   /** kubeadm preflight checks that this environment cannot pass, by kubeadm's names. */
   readonly ignorePreflightErrors: readonly string[];
   /** Additional names and addresses (SANs) in the API server's certificate. */

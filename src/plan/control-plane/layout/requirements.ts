@@ -1,4 +1,4 @@
-import type { HostSettings } from "./host-settings.ts";
+import type { HostSettings, KubeadmSettings } from "./host-settings.ts";
 import type { Placement } from "./failure-impact.ts";
 import { oneProblem, type Problem } from "../../util/index.ts";
 
@@ -70,6 +70,15 @@ export const cpuSteps: readonly (readonly [upToMillis: number, share: number])[]
   [4000, 0.005],
   [Infinity, 0.0025],
 ];
+
+/** The CPU requests of two static pods: a little more than they use in a small cluster, or kubeadm's own. */
+export function controllerCpuMillis({
+  requestsMeasuredUse,
+}: KubeadmSettings): Record<"kube-controller-manager" | "kube-scheduler", number> {
+  return requestsMeasuredUse === true
+    ? { "kube-controller-manager": 50, "kube-scheduler": 25 }
+    : { "kube-controller-manager": 200, "kube-scheduler": 100 };
+}
 
 /** Resource requirements of each host. */
 export function requirementsOf(

@@ -17,6 +17,7 @@ import {
   type StepContext,
   internalApiName,
   internalEndpoint,
+  controllerCpuMillis,
 } from "../layout/index.ts";
 import { eventsProbeLines } from "../members/index.ts";
 import {
@@ -94,10 +95,20 @@ export function prepareScript(context: StepContext, host: PlannedHost): string {
     ...(protectsKernel(settings, host) ? protectLines(key) : []),
     putFile(`${patchesDirectory}/kubeletconfiguration0+merge.yaml`, "644", toYaml([kubeletPatch(host)])),
     ...reservedLines(settings, host, patchesDirectory),
-    ...(host.role === "control-plane" ? [...memberFileLines(settings), ...eventsProbeLines(plan)] : []),
+    ...(host.role === "control-plane"
+      ? [...memberFileLines(settings), ...eventsProbeLines(plan), ...requestPatchLines(settings)]
+      : []),
     ...noBalancerLines(plan, host),
     ...(host.name === plan.first.name ? [] : [sealScript(host)]),
   );
+}
+
+function requestPatchLines(settings: KubeadmSettings): string[] {
+  if (settings.requestsMeasuredUse !== true) return [];
+  return Object.entries(controllerCpuMillis(settings)).map(([name, millis]) => {
+    const containers = [{ name, resources: { requests: { cpu: `${millis}m` } } }];
+    return putFile(`${patchesDirectory}/${name}0+strategic.yaml`, "644", toYaml([{ spec: { containers } }]));
+  });
 }
 
 /** Whether a step adds a member on this host to an existing etcd cluster: while none runs here yet, it uses the host's etcdctl. */

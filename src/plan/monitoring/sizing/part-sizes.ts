@@ -61,6 +61,7 @@ export function withSizes<Monitoring extends Readonly<Record<Growing, Required<S
   return { ...monitoring, ...(Object.fromEntries(sized) as Partial<Monitoring>) };
 }
 
-function doubled(defaults: number, min: number): number {
+/** A default size, doubled until it reaches the minimum. */
+export function doubled(defaults: number, min: number): number {
   return defaults * 2 ** Math.max(0, Math.ceil(Math.log2(min / defaults)));
 }
