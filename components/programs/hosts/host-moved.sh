@@ -6,6 +6,6 @@ has @address@ || fail "$key is @address@, but no interface of that machine has i
 ! has @previous@ || fail "$key is @address@, but that machine still has @previous@; set it back, or remove that address from the machine"
 joined=$(cat @hostFolder@/join.yaml @hostFolder@/init.yaml 2>/dev/null | sed -n '/^nodeRegistration:/{n;s/^ *name: //;s/"//g;p;q;}')
 [ "${joined:-@host@}" = @host@ ] || fail "$key is @address@, but that machine is the host $joined; correct the address"
-if [ ! -e @hostFolder@/cluster ] && timeout 3 bash -c ': </dev/tcp/@previous@/10250' 2>/dev/null; then
+if [ ! -e @hostFolder@/cluster ] && @hasKubelet@; then
   fail "$key is @address@, which is a new machine, but a kubelet still runs at @previous@; turn that machine off, or set the address back"
 fi

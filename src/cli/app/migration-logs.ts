@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Config } from "../../config/parse.ts";
-import { statusOf } from "../../engine/kubernetes/live-fields.ts";
+import { hasEnded } from "../../engine/kubernetes/live-fields.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { repeatDuring } from "../../system/concurrency.ts";
 import { openStackCluster } from "../open-cluster.ts";
@@ -12,8 +12,6 @@ import { type LogLine, PodLogs } from "./pod-logs.ts";
 const lookMilliseconds = 1500;
 /** How long the end of a command waits for the last lines; a migration may still be running. */
 const drainMilliseconds = 3000;
-
-const hasEnded = (pod: KubeObject): boolean => ["Succeeded", "Failed"].includes(statusOf(pod).phase ?? "");
 
 /** The names of the jobs with `before`. */
 export const migrationsOf = ({ jobs }: Config): string[] =>

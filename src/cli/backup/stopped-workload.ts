@@ -10,6 +10,7 @@ import {
   type LivePodTemplate,
   specOf,
   statusOf,
+  hasEnded,
 } from "../../engine/kubernetes/live-fields.ts";
 import { findHome } from "../../engine/inventory/find-home.ts";
 import { Lease } from "../../engine/inventory/lease.ts";
@@ -205,16 +206,11 @@ export async function waitUntilUnused(
 /** An unscheduled pod has not mounted anything: for example, a backup that waits for the service's pod. */
 function usesClaim(pod: KubeObject, claim: string): boolean {
   const { nodeName } = specOf(pod);
-  return nodeName !== undefined && namesClaim(pod, claim) && !isFinished(pod);
+  return nodeName !== undefined && namesClaim(pod, claim) && !hasEnded(pod);
 }
 
 /** @param pod a pod, or the template of one */
 export function namesClaim(pod: LivePodTemplate | KubeObject, claim: string): boolean {
   const { volumes = [] } = (pod.spec ?? {}) as LivePodSpec;
   return volumes.some((volume) => volume.persistentVolumeClaim?.claimName === claim);
-}
-
-export function isFinished(pod: KubeObject): boolean {
-  const { phase } = statusOf(pod);
-  return phase === "Succeeded" || phase === "Failed";
 }

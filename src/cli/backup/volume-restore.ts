@@ -1,7 +1,7 @@
 import { drillOf, untouchedExitCode, type VolumeBackupPlan } from "../../plan/platform/index.ts";
 import { mayBeIncomplete } from "../../plan/workloads/index.ts";
 import { managedLabels } from "../../../components/platform/managed-labels.ts";
-import { specOf } from "../../engine/kubernetes/live-fields.ts";
+import { specOf, hasEnded } from "../../engine/kubernetes/live-fields.ts";
 import { type BackupRun, cronJobOf, nameOf, sourcesOf, volumeOf } from "./volume-backups.ts";
 import { printLine } from "../output.ts";
 import { Interrupted } from "../../system/errors.ts";
@@ -13,7 +13,6 @@ import { restoreSecrets } from "./restore-secrets.ts";
 import {
   endOperation,
   findWorkload,
-  isFinished,
   leaseOfStack,
   namesClaim,
   startWorkload,
@@ -297,7 +296,7 @@ async function ensureClaim(run: BackupRun, claim: string, object: object | undef
 /** Kubernetes keeps a deleted claim while any pod refers to it, including finished backup pods. */
 async function removeFinishedPods({ kubectl, namespace }: BackupRun, claim: string): Promise<void> {
   const names = (await getMany(kubectl, "pods", namespace))
-    .filter((pod) => namesClaim(pod, claim) && isFinished(pod))
+    .filter((pod) => namesClaim(pod, claim) && hasEnded(pod))
     .map(({ metadata }) => metadata.name);
   if (names.length > 0) await kubectl.call(["delete", "pod", ...names, "-n", namespace, "--ignore-not-found"]);
 }

@@ -4,8 +4,14 @@ import { Ssh } from "../../engine/hosts/ssh.ts";
 import { getItems } from "../../engine/kubernetes/read-objects.ts";
 import { internalEndpoint, type PlannedHost } from "../../plan/control-plane/layout/index.ts";
 import type { HostFindings } from "../../plan/control-plane/members/index.ts";
-import { isJoining, machinesOf, replaceOperation, replaceProblems } from "../../plan/control-plane/operations/index.ts";
-import { listOf, mapOf, oneProblem, refuse, shellQuote, valueAt } from "../../plan/util/index.ts";
+import {
+  isJoining,
+  kubeletProbe,
+  machinesOf,
+  replaceOperation,
+  replaceProblems,
+} from "../../plan/control-plane/operations/index.ts";
+import { listOf, mapOf, oneProblem, refuse, valueAt } from "../../plan/util/index.ts";
 import { trueCondition } from "../../engine/kubernetes/live-fields.ts";
 import { writeAtomically } from "../../system/files.ts";
 import { forgetHostKey } from "../../system/host-keys.ts";
@@ -111,6 +117,6 @@ async function checkNewAddress(context: OperationContext, host: PlannedHost, fou
 /** The first host is asked, as a firewall may hide the port from this machine. */
 async function hasKubelet({ plan, settings }: OperationContext, address: string): Promise<boolean> {
   using ssh = new Ssh(settings.workspace);
-  const script = `timeout 3 bash -c ': <"/dev/tcp/$0/10250"' ${shellQuote(address)}\n`;
+  const script = `${kubeletProbe(address)}\n`;
   return (await runOn(ssh, addressOf(settings.controlPlane, plan.first.name), script)).code === 0;
 }

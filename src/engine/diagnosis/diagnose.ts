@@ -1,5 +1,12 @@
 import { podsOf } from "../kubernetes/workload-pods.ts";
-import { type ContainerStatus, podSpecOf, specOf, statusOf, trueCondition } from "../kubernetes/live-fields.ts";
+import {
+  type ContainerStatus,
+  podSpecOf,
+  specOf,
+  statusOf,
+  trueCondition,
+  hasEnded,
+} from "../kubernetes/live-fields.ts";
 import { hasSucceeded, readinessOf } from "../kubernetes/readiness.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 import { recentWrongAddresses } from "./addresses.ts";
@@ -51,7 +58,7 @@ export async function diagnose(workload: KubeObject, settings: DiagnosisSettings
   const subject = subjectOf(workload, services);
   const own = podsOf(workload, settings.pods).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   const isReady = readinessOf(workload).ready;
-  const live = own.filter((pod) => !["Failed", "Succeeded"].includes(statusOf(pod).phase ?? ""));
+  const live = own.filter((pod) => !hasEnded(pod));
   // The exit code of a job's pod that was stopped says nothing.
   const exited = workload.kind === "Job" && subject.key !== undefined ? own.filter((pod) => !wasStopped(pod)) : own;
   const suspects = exited.filter((pod) => isSuspect(pod, isReady)).slice(0, podsToExamine);

@@ -137,3 +137,6 @@ export const withTemplate = (workload: KubeObject, template: LivePodTemplate): K
 /** An object's condition of a type, if it is true. */
 export const trueCondition = (object: KubeObject | undefined, conditionType: string): LiveCondition | undefined =>
   statusOf(object).conditions?.find(({ type, status }) => type === conditionType && status === "True");
+
+/** Whether the containers of a pod have exited, and will not restart. */
+export const hasEnded = (pod: KubeObject): boolean => ["Succeeded", "Failed"].includes(statusOf(pod).phase ?? "");

@@ -1,6 +1,6 @@
 import { lowPriorityClass } from "../../plan/catalog/index.ts";
 import { list, mapOf } from "../../plan/util/index.ts";
-import { annotationsOf, podSpecOf, servingKinds, specOf, statusOf, trueCondition } from "./live-fields.ts";
+import { annotationsOf, podSpecOf, servingKinds, specOf, statusOf, trueCondition, hasEnded } from "./live-fields.ts";
 import { nodeVolumes } from "./local-volumes.ts";
 import { getPermitted, type KubectlCaller } from "./read-objects.ts";
 import { observed } from "./readiness.ts";
@@ -41,7 +41,7 @@ export class OffNodes {
     const isOff = (pod: KubeObject): boolean =>
       off.includes(specOf(pod).nodeName ?? "") ||
       unavailable.some(({ namespace, claim }) => namespace === pod.metadata.namespace && claimsOf(pod).includes(claim));
-    const pods = all.filter((pod) => !["Succeeded", "Failed"].includes(statusOf(pod).phase ?? ""));
+    const pods = all.filter((pod) => !hasEnded(pod));
     const stranded = candidates.filter((object) => {
       if (object.kind === "APIService") return pods.some((pod) => isOff(pod) && serves(pod, object));
       const own = pods.filter((pod) => selects(object, pod));

@@ -26,7 +26,11 @@ test("the plan lists the ports to open, and DNS records with the public addresse
 test("a volume is lost with its host, and with any host while that is unknown", async () => {
   expect(await page()).toMatch(/cp-a; cp-b; cp-c .* those placed there[^]*only copy .* apps\/db-data/);
   const nodeSelectorTerms = [{ matchExpressions: [{ key: "kubernetes.io/hostname", values: ["cp-b"] }] }];
-  const spec = { claimRef: { namespace: "apps", name: "db-data" }, nodeAffinity: { required: { nodeSelectorTerms } } };
+  const spec = {
+    hostPath: { path: "/data" },
+    claimRef: { namespace: "apps", name: "db-data" },
+    nodeAffinity: { required: { nodeSelectorTerms } },
+  };
   const lines = (await page({ spec, status: { phase: "Bound" } })).split("\n");
   expect(lines.filter((line) => line.includes("db-data"))).toEqual([expect.stringMatching(/^ +cp-b +work/)]);
 });

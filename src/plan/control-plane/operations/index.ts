@@ -32,3 +32,4 @@ export { isJoining, machinesOf, missingDirectoriesScript, replaceOperation, repl
 export { hasRestarted, needsRestartScript, type Restart, restartOperation, restartProblems } from "./restart.ts";
 export { upgradeProblems, versionProblems } from "./upgrade-checks.ts";
 export { upgradeOf, upgradeOperation, upgradeOutline } from "./upgrade.ts";
+export { kubeletProbe } from "./leave-scripts.ts";

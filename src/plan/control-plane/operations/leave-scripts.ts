@@ -13,6 +13,7 @@ import type { LeavingHost } from "./leaving-hosts.ts";
 import type { LocalVolume } from "./drain-blockers.ts";
 import { drainLine } from "./upgrade-scripts.ts";
 import { indent, lines, prelude, shellQuote, shellText } from "../../util/index.ts";
+import { nodePorts } from "../../catalog/index.ts";
 
 /** Directory for a host's removed manifests, until it is reset. */
 const removed = `${hostDirectory}/removed`;
@@ -139,7 +140,13 @@ export function resetMovedScript(plan: ControlPlanePlan, host: LeavingHost, node
   const [previous = ""] = nodes.find((node) => node.name === name)?.addresses ?? [];
   return lines(
     prelude,
-    shellText("hosts/host-moved.sh", { host: name, address, previous, hostFolder: hostDirectory }),
+    shellText("hosts/host-moved.sh", {
+      host: name,
+      address,
+      previous,
+      hasKubelet: kubeletProbe(previous),
+      hostFolder: hostDirectory,
+    }),
     resetScript(plan, host),
   );
 }
@@ -149,7 +156,7 @@ export function oldAddressScript({ name, address }: LeavingHost, nodes: readonly
   const [previous = ""] = nodes.find((node) => node.name === name)?.addresses ?? [];
   return lines(
     prelude,
-    `! timeout 3 bash -c ': </dev/tcp/${previous}/10250' 2>/dev/null || fail "quorum:controlPlane.hosts.${name}.address is ${address}, but a kubelet still runs at ${previous}; turn that machine off, or set the address back"`,
+    `! ${kubeletProbe(previous)} || fail "quorum:controlPlane.hosts.${name}.address is ${address}, but a kubelet still runs at ${previous}; turn that machine off, or set the address back"`,
   );
 }
 
@@ -195,3 +202,8 @@ export function removePodsScript(plan: ControlPlanePlan, host: LeavingHost, pods
  * role.
  */
 export const joinAgainScript = lines(prelude, `rm -f ${hostDirectory}/join.done`);
+
+/** A command that succeeds if a kubelet accepts connections at an address. */
+export function kubeletProbe(address: string): string {
+  return `timeout 3 bash -c ': <"/dev/tcp/$0/${nodePorts.kubelet}"' ${shellQuote(address)} 2>/dev/null`;
+}
