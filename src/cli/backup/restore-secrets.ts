@@ -50,8 +50,15 @@ export async function restoreSecrets(
   let hasPassword = false;
   const saved = await savedSecrets(run, backup, report);
   const store = saved.get(secretStoreInBackup);
+  const passwords = Object.keys(secretRun.engines ?? {})
+    .filter((service) => service !== backup.service || report.login === true)
+    .flatMap((service) =>
+      Object.keys(run.config.services[service]?.secrets.env ?? {})
+        .filter(isInitialPassword)
+        .map((variable) => `services.${service}.secrets.env.${variable}`),
+    );
   if (store !== undefined && backup.namespace === undefined)
-    await restoreStore({ ...run, stack: run.options.stack, log: printLine }, store, policy === "all");
+    await restoreStore({ ...run, stack: run.options.stack, log: printLine }, store, policy === "all", passwords);
   for (const { name, keys } of secrets) {
     const live = await getOne(run.kubectl, "secret", run.config.namespaces.apps, name);
     const data = (live?.["data"] ?? {}) as Readonly<Record<string, string>>;

@@ -75,4 +75,13 @@ test("a restore adds lost values, and replaces others only on request", async ()
   expect(lines[0]).toBe("rotated: differs from the backup, and stays; to restore it, add --with-secrets");
   await restoreStore(target, saved, true);
   expect(await values()).toEqual({ rotated: "revoked", lost: "only copy" });
+
+  const withPassword = (password: string, token: string) =>
+    encoded({
+      format: 1,
+      secrets: { db: entry(password), url: entry(`postgres://shop:${password}@db`), token: entry(token) },
+    });
+  await restoreStore(target, withPassword("interim", "interim"), true);
+  await restoreStore(target, withPassword("original", "real"), true, ["db"]);
+  expect(await values()).toMatchObject({ db: "interim", url: "postgres://shop:interim@db", token: "real" });
 });
