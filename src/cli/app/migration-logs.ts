@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Config } from "../../config/parse.ts";
 import { hasEnded } from "../../engine/kubernetes/live-fields.ts";
-import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { repeatDuring } from "../../system/concurrency.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import type { Run } from "../run.ts";

@@ -16,7 +16,7 @@ const run = (line: string, edition: number, files: Record<string, string> = {}) 
       "Pulumi.small.yaml": {
         edition,
         images: { registry: "registry.invalid" },
-        monitoring: { alertmanager: { unattended: true } },
+        monitoring: { alertmanager: { unattended: true }, prometheus: { memoryMiB: 1024 } },
         controlPlane: {
           mode: "kubeadm",
           kubernetesVersion: "1.37.2",

@@ -38,7 +38,7 @@ test("a clone uses a host that was added later, if the first one does not answer
   );
 });
 
-test("the kubeconfig of an only server that was replaced is set aside", () => {
+test("the kubeconfig of an only server that was replaced is no longer used", () => {
   const file = kubeconfigWith(["127.0.0.3"]);
   expect([existsSync(file), existsSync(`${file}.old`)]).toEqual([false, true]);
 });
