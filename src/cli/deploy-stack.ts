@@ -78,9 +78,11 @@ export function deployStack(run: Run, app: AppSource, hooks: DeployHooks = {}): 
     // A rollback or the repair of a host must not be refused.
     (app.from === "checkout" || app.from === "images") &&
       ((current: Run) => checkCapacity(current, current.hosts === undefined ? "nodes" : "ssh")),
+    isCommand && app.from === "checkout" && steps.buildBeforeHosts,
     beforeApply ?? false,
     (current: Run) => steps.apply(current, upOptions, { openDevEngine, pulumiUp }),
     afterApply ?? false,
+    isLast && app.from === "checkout" && steps.deleteOldImages,
     steps.printRemainingDifferences,
     isLast && isCommand && steps.resolveUrls,
     isLast && isCommand && steps.printExistingCluster,

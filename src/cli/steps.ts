@@ -29,6 +29,7 @@ import { exporterImages } from "../plan/catalog/index.ts";
 import { refuse, withoutKeys } from "../plan/util/index.ts";
 import { isConcise, isTerminal } from "../system/progress.ts";
 import { recordHostSteps } from "./control-plane/unchanged-hosts.ts";
+import { usesClusterRegistry } from "../plan/images/index.ts";
 
 /*
  * The steps of a deployment. deploy-stack.ts has their order.
@@ -84,6 +85,17 @@ export async function verifySignatures({ stack, log }: Run): Promise<void> {
   if (stack.config().security.signatures === undefined) return;
   const { refuseUnsigned } = await import("./supply-chain/stack-images.ts");
   await refuseUnsigned(stack.config({ secrets: "available" }), stack.name, log);
+}
+
+/** Images for the cluster's registry depend on the cluster, so the engine would only build them after the host steps. */
+export async function buildBeforeHosts(run: Run): Promise<void> {
+  if (usesClusterRegistry(run.stack.config().images))
+    await (await import("./images/cluster-images.ts")).buildBeforeHosts(run);
+}
+
+export async function deleteOldImages(run: Run): Promise<void> {
+  if (usesClusterRegistry(run.stack.config().images))
+    await (await import("./images/cluster-images.ts")).deleteOldImages(run);
 }
 
 /** Compares the hosts with their plan. @throws with each host that denies the login, or each difference that blocks `up` */

@@ -156,6 +156,25 @@ export class Repository {
     await this.#request("PUT", location, { headers, body: open });
   }
 
+  /** Takes a blob from the first of these repositories of the same registry that has it, so that it needs no upload. */
+  async mount({ digest }: Descriptor, paths: readonly string[]): Promise<void> {
+    for (const path of new Set([this.path, ...paths])) {
+      const blob = new URL(`/v2/${path}/blobs/${digest}`, registryUrl(this.#registry));
+      if (!(await this.#request("HEAD", blob, {}, [404])).ok) continue;
+      if (path !== this.path) await this.#request("POST", `/blobs/uploads/?mount=${digest}&from=${path}`, {});
+      return;
+    }
+  }
+
+  tags(): Promise<string[]> {
+    return readPages(this.#client, `${registryUrl(this.#registry)}/v2/${this.path}/tags/list`, "tags");
+  }
+
+  /** Deletes a manifest with its tags. Its blobs stay until the registry collects its garbage. */
+  async deleteManifest(digest: string): Promise<void> {
+    await this.#request("DELETE", `/manifests/${digest}`, {}, [404]);
+  }
+
   /** Pushes a manifest under a tag, or only by digest. */
   async putManifest(manifest: Manifest, tag?: string): Promise<Descriptor> {
     const bytes = Buffer.from(JSON.stringify(manifest));
@@ -210,8 +229,7 @@ export class Repository {
       const manifests = response.ok ? listOf(await response.text()) : undefined;
       if (manifests === undefined) return undefined;
       found.push(...manifests);
-      const next = /<([^>]+)>\s*;\s*rel="?next"?/i.exec(response.headers.get("link") ?? "")?.[1];
-      location = next === undefined ? undefined : new URL(next, response.url);
+      location = nextPage(response);
     }
     return found;
   }
@@ -240,6 +258,26 @@ export class Repository {
     const fix = [401, 403].includes(status) ? signIn : status === 429 ? limited : await explanationOf(response);
     throw new RegistryError({ registry: this.#registry, status, what: `answered ${status} for ${what}`, fix });
   }
+}
+
+/** The paths of all repositories of a registry that needs no credentials. */
+export function listRepositories(registry: string): Promise<string[]> {
+  return readPages(new RegistryClient(registry, undefined), `${registryUrl(registry)}/v2/_catalog`, "repositories");
+}
+
+async function readPages(client: RegistryClient, url: string, field: "tags" | "repositories"): Promise<string[]> {
+  const response = await client.request("GET", url, {});
+  const text = await response.text();
+  if (response.status === 404) return [];
+  if (!response.ok) throw new Error(`the registry answered ${response.status} for its ${field}; check its log`);
+  const page = (parseJson(text, "the answer") as Record<string, string[] | null>)[field] ?? [];
+  const next = nextPage(response);
+  return next === undefined ? page : [...page, ...(await readPages(client, next.href, field))];
+}
+
+function nextPage(response: Response): URL | undefined {
+  const next = /<([^>]+)>\s*;\s*rel="?next"?/i.exec(response.headers.get("link") ?? "")?.[1];
+  return next === undefined ? undefined : new URL(next, response.url);
 }
 
 /** The registry's own words: hosted ones, such as ECR and Artifact Registry, have no log that their users can read. */

@@ -14,6 +14,7 @@ import { resolveUserPath } from "../options/user-path.ts";
 import { printLine } from "../output.ts";
 import { buildSettings, refuseOtherBuilds } from "../releases/build-settings.ts";
 import { flagsOf, runQuorum, stacksOf } from "./run-quorum.ts";
+import { requireOutsideRegistry } from "../../plan/images/index.ts";
 
 /**
  * `npx quorum deliver STACK…`: `up` of each stack in order. Only the first builds, and not even that with `--images-from`; the others get
@@ -23,9 +24,11 @@ export async function deliver(argv: string[]): Promise<number> {
   const { words, options } = readWords("deliver", argv);
   const stacks = stacksOf("deliver", words);
   // A mistake in the last file must not stop a delivery halfway.
-  const settings = stacks.map((stack) =>
-    buildSettings(new Stack({ stack: stackNameOf(stack), allowsTags: true }).config().images.builds),
-  );
+  const settings = stacks.map((stack) => {
+    const { images } = new Stack({ stack: stackNameOf(stack), allowsTags: true }).config();
+    if (stacks.length > 1) requireOutsideRegistry(images, `sharing the images of stack ${stack}`);
+    return buildSettings(images.builds);
+  });
   const [builds = {}] = settings;
   for (const [index, own] of settings.entries())
     refuseOtherBuilds({ stack: stacks[index] ?? "", own, from: stacks[0] ?? "", settings: builds });

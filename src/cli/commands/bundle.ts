@@ -4,6 +4,7 @@ import { count, list } from "../../plan/util/index.ts";
 import { createRun } from "../run.ts";
 import { printLine } from "../output.ts";
 import { programFile } from "../../engine/stack-file/entry-point.ts";
+import { requireOutsideRegistry } from "../../plan/images/index.ts";
 
 /** `npx quorum bundle`: a stack, its images included, as one file for an air-gapped cluster. */
 export async function bundle(argv: string[]): Promise<number> {
@@ -14,6 +15,7 @@ export async function bundle(argv: string[]): Promise<number> {
   const { writeTar } = await import("../bundle/write-tar.ts");
   const stack = createRun(options).stack.onThisMachine();
   const config = stack.config();
+  requireOutsideRegistry(config.images, "bundle");
   const { entries, images, secrets } = await createBundle({
     stack: stack.values(),
     config,

@@ -8,6 +8,7 @@ import { readVerb } from "../options/verbs.ts";
 import { printLine } from "../output.ts";
 import { promoteImages } from "../releases/promote.ts";
 import { createRun } from "../run.ts";
+import { requireOutsideRegistry } from "../../plan/images/index.ts";
 
 /** Environment variable for the signing key's file, which keeps it off a pipeline's command lines. */
 export const signingKeyVariable = "QUORUM_SIGNING_KEY_FILE";
@@ -58,6 +59,7 @@ export function signingKey(option: string | undefined): string | undefined {
 async function readConfig(options: Options): Promise<Config> {
   const [run, from] = [createRun(options), options["images-from"]];
   const config = (from === undefined ? run : await promoteImages(run, from)).stack.config({ secrets: "available" });
+  requireOutsideRegistry(config.images, "supply-chain");
   if (Object.keys(config.images.builds).length === 0)
     printLine(`stack ${options.stack} has no quorum:images.builds; third-party images are neither signed nor checked`);
   return config;

@@ -17,6 +17,7 @@ import { openStackCluster } from "../open-cluster.ts";
 import type { Run } from "../run.ts";
 import type { OperationContext } from "./operation-context.ts";
 import { addressOf, runOn } from "./run-operation.ts";
+import { clusterRegistry } from "../../plan/images/index.ts";
 
 /** A volume of a host that the user has declared lost. */
 export interface HostVolume extends NodeVolume {
@@ -109,6 +110,7 @@ function outcomeOf(volume: HostVolume): string {
     return `${outcomeOf({ ...volume, state: "lost" })}, unless the new machine has its directory`;
   if (!isOwn)
     return "is not this stack's: its pods wait until backup restore runs for its stack, or the claim is deleted";
+  if (volume.claim === clusterRegistry.claim) return "starts empty; the images are pushed again, at the latest by up";
   if (backup === undefined) return "STARTS EMPTY, as it has no backup";
   const seconds = Math.max(0, Math.round((Date.now() - Date.parse(lastBackup ?? "")) / 1000));
   const age = lastBackup === undefined ? "of which NO SUCCESS is recorded" : `${duration(seconds)} old`;

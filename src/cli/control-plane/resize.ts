@@ -33,6 +33,7 @@ import { HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
 import type { Run } from "../run.ts";
 import { announceVolumes, findHostVolumes } from "./lost-volumes.ts";
 import { restoreLostVolumes } from "./restore-lost.ts";
+import { repairRegistry } from "../images/cluster-images.ts";
 
 /** `control-plane resize`: changes a running cluster to the hosts and roles in the stack file. */
 export async function resize(context: OperationContext): Promise<void> {
@@ -93,7 +94,7 @@ export async function resize(context: OperationContext): Promise<void> {
   };
   await deployRunningApp(context, { listsHosts: true, beforeApply, afterApply, isStage: abandoned.length > 0 });
   // A claim that belongs to the stack is created again, without its data.
-  if (abandoned.length > 0) await deployRunningApp(context, { listsHosts: true });
+  if (abandoned.length > 0) await deployRunningApp(context, { listsHosts: true, beforeApply: repairRegistry });
   printLine(done);
 }
 

@@ -11,6 +11,7 @@ import { openSession } from "../open-engine.ts";
 import type { Run } from "../run.ts";
 import { announceVolumes, findHostVolumes, type HostVolume } from "./lost-volumes.ts";
 import { confirmLosses, type OperationContext } from "./operation-context.ts";
+import { repairRegistry } from "../images/cluster-images.ts";
 
 export interface LostHosts {
   /** The hosts that the user has declared lost. */
@@ -54,6 +55,7 @@ export async function restoreLostVolumes(context: OperationContext, run: Run, re
   // They are read again for what `giveUp` has recorded.
   for (const volume of await readNodeVolumes(kubectl))
     if (isAmong(own, volume)) await replaceClaim(kubectl, volume, options.timeoutSeconds);
+  await repairRegistry(run);
   const failed: string[] = [];
   // Databases come first, as other services may not become ready without them.
   const rank = ({ backup }: HostVolume): number => (backup?.dump === undefined ? 1 : 0);

@@ -17,6 +17,7 @@ import { alertSilence } from "../../plan/monitoring/rules/index.ts";
 import { platformProblems } from "../../plan/platform/index.ts";
 import { isMapping, listOf, mapOf, present, type Problem, stringsIn, valueAt } from "../../plan/util/index.ts";
 import { secretsInSections } from "../secrets/secret-keys.ts";
+import { usesClusterRegistry } from "../../plan/images/index.ts";
 
 type Sections = Readonly<Record<string, unknown>>;
 
@@ -157,7 +158,8 @@ function setImages(draft: Draft, { cluster, first: { config } }: Extension): voi
   const { registry, mirror, digests } = config.images;
   const needsRegistry = Object.keys(config.images.builds).length > 0 && !isToolContext(cluster.context);
   if (cluster.registry !== undefined) draft.set(["images", "registry"], cluster.registry);
-  else if (isHere(registry) && needsRegistry) draft.set(["images", "registry"], placeholderRegistry);
+  else if ((isHere(registry) || usesClusterRegistry(config.images)) && needsRegistry)
+    draft.set(["images", "registry"], placeholderRegistry);
   if (cluster.mirror !== undefined || isHere(mirror)) draft.set(["images", "mirror"], cluster.mirror);
   if (cluster.isLocal !== true && isHere(mirror)) draft.set(["images", "unavailable"], undefined);
   // Only local hosts allow tags by default. The rule pinned-images reports them.

@@ -35,6 +35,7 @@ import { DeliveryImages } from "./delivery-images.ts";
 import { encryptSecret, type Encryption, isEncrypting } from "./encrypt.ts";
 import { placeholderProviders } from "../../engine/session/render-program.ts";
 import { programFile } from "../../engine/stack-file/entry-point.ts";
+import { requireOutsideRegistry } from "../../plan/images/index.ts";
 
 /** An object with its file. */
 export interface DeliveredFile {
@@ -75,6 +76,7 @@ export async function renderDeployable(run: Run, settings: Settings): Promise<De
   const { tool, out } = settings;
   const stack = run.stack.name;
   const config = run.stack.onThisMachine().config({ deliveryTool: tool });
+  requireOutsideRegistry(config.images, `delivery by ${tool}`);
   const program = await runStack(run, config, settings);
   const { objects, placeholders } = program;
   enforce(evaluatePolicies(config, stack, objects), run.log);

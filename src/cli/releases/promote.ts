@@ -14,6 +14,7 @@ import { readReleases } from "./release-store.ts";
 import { digestsOf, type Sections } from "./release.ts";
 import { withDigests } from "./restore-sections.ts";
 import { runningDigests } from "./running-release.ts";
+import { requireOutsideRegistry } from "../../plan/images/index.ts";
 
 /** The images of another stack, by the names of their builds. */
 interface BuiltImages {
@@ -31,6 +32,7 @@ interface BuiltImages {
 export async function promoteImages(run: Run, from: string): Promise<Run> {
   // A stack's own images: those that it runs stay, and new ones are built.
   const isOwn = from === run.stack.name;
+  if (!isOwn) requireOutsideRegistry(run.stack.config().images, `--images-from ${from}`);
   const { digests: found, settings } = from.endsWith(".json")
     ? imagesInFile(from)
     : await imagesOfStack(
@@ -53,12 +55,12 @@ export async function promoteImages(run: Run, from: string): Promise<Run> {
   const keepsPage = Object.hasOwn(builds, pageImage) && !Object.hasOwn(digests, pageImage);
   const rewrite = (sections: Sections) => withDigests(keepsPage ? withPage(sections) : sections, digests);
   const stack = run.stack.with({ rewrite });
-  for (const { key, name, repository } of stackImages(stack.config({ secrets: "available" }), stack.name)) {
-    const digest = digests[key];
-    // Nodes may have access to a registry that this machine has not.
-    if (digest !== undefined && (await repository.find(digest).catch(() => undefined))?.state === "absent")
+  const { lacksImage } = await import("../images/cluster-images.ts");
+  for (const image of stackImages(stack.config({ secrets: "available" }), stack.name)) {
+    const digest = digests[image.key];
+    if (digest !== undefined && (await lacksImage(stack, image, digest)))
       throw new Error(
-        `${name}@${digest} of ${from} is not in this stack's registry, so nothing was changed; use one quorum:images.registry for both, or copy the image with its digest`,
+        `${image.name}@${digest} of ${from} is not in this stack's registry, so nothing was changed; use one quorum:images.registry for both, or copy the image with its digest`,
       );
   }
   run.log(

@@ -20,6 +20,7 @@ import { restoreSections, withDigests, withOtherSections } from "./restore-secti
 import { findUnrecordedImages } from "./running-release.ts";
 import type { Run } from "../run.ts";
 import { stackImages } from "../supply-chain/stack-images.ts";
+import { lacksImage } from "../images/cluster-images.ts";
 
 /** Chooses the release, checks that it can be restored, and says what changes. */
 export async function restoreRelease(run: Run, number: number | undefined): Promise<Run> {
@@ -47,7 +48,7 @@ export async function restoreRelease(run: Run, number: number | undefined): Prom
   const restore = (sections: Sections) => restoreSections(current(sections), wholeConfig(target), running);
   refuseOlderClaims(target, restore(stack.sections()), running);
   const restored = stack.with({ rewrite: (sections) => asRollback(withDigests(restore(sections), digests)) });
-  await refuseMissingImages(validateRestored(restored, target, "available"), stack.name, target);
+  await refuseMissingImages(validateRestored(restored, target, "available"), restored, target);
 
   const summary = restoreSections(withoutSecrets(current(stack.sections())), target.config, running);
   const restores = {
@@ -109,17 +110,16 @@ export function validateRestored(restored: Stack, { number }: Release, secrets: 
   }
 }
 
-async function refuseMissingImages(config: Config, stack: string, release: Release): Promise<void> {
+async function refuseMissingImages(config: Config, stack: Stack, release: Release): Promise<void> {
   const digests = digestsOf(release);
   const fix = `nothing was changed. To build it again, check out ${release.commit === undefined ? "its code" : shortCommit(release.commit)} and run up`;
-  for (const { key, name, repository } of stackImages(config, stack)) {
+  for (const image of stackImages(config, stack.name)) {
+    const { key, name } = image;
     if (key === pageImage || !Object.hasOwn(release.images, key)) continue;
     const digest = digests[key];
     if (digest === undefined)
       throw new Error(`image ${key} of release ${release.number} was never pushed to a registry, so ${fix}`);
-    // Nodes may have access to a registry that this machine has not.
-    const found = await repository.find(digest).catch(() => undefined);
-    if (found?.state === "absent")
+    if (await lacksImage(stack, image, digest))
       throw new Error(`${name}@${digest} of release ${release.number} is no longer in the registry, so ${fix}`);
   }
 }

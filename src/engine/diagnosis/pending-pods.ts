@@ -12,6 +12,7 @@ import type { KubeObject } from "../runtime/objects.ts";
 import { type Cause, secondsBetween, settingOf, type Subject } from "./cause.ts";
 import { type Evidence, lastSeen } from "./evidence.ts";
 import { startFailure } from "./exits.ts";
+import { clusterRegistry } from "../../plan/images/index.ts";
 
 /** Volumes and networks often need a second attempt. */
 const setupSeconds = 10;
@@ -23,11 +24,13 @@ export function waitingCause(subject: Subject, pod: KubeObject, status: Containe
   if (/Image|Registry/.test(reason)) {
     const isMissing = /not found|manifest unknown/.test(message);
     const setting = settingOf(subject, "image");
-    const fix = isMissing
-      ? `push it, or correct ${setting}`
-      : reason === "ErrImageNeverPull"
-        ? "load it on the node, or allow pulling it"
-        : `check ${setting}, the registry and its credentials`;
+    const fix = image.startsWith(`${clusterRegistry.host}/`)
+      ? `npx quorum up pushes it again, if the registry's pod ${clusterRegistry.pod} runs`
+      : isMissing
+        ? `push it, or correct ${setting}`
+        : reason === "ErrImageNeverPull"
+          ? "load it on the node, or allow pulling it"
+          : `check ${setting}, the registry and its credentials`;
     const text = `cannot pull ${image}: ${isMissing ? "the registry does not have it" : message || reason}; ${fix}`;
     // The message of a back-off may be from before the image was pushed.
     return {

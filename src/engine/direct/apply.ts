@@ -33,6 +33,8 @@ export interface ApplySettings extends WatchSettings {
   readonly hasTimeout?: boolean | undefined;
   /** Called when all objects are applied; it runs while the engine waits for them. @default none */
   readonly applied?: (() => Promise<void>) | undefined;
+  /** Called after each wave, before the next is applied. @default none */
+  readonly afterWave?: ((wave: Wave) => Promise<void>) | undefined;
   readonly log: (line: string) => void;
   /** @default no pod is asked */
   readonly visitors?: readonly VisitorRequest[] | undefined;
@@ -117,6 +119,7 @@ export async function applyPlan(
       .slice(index + 1)
       .some((next) => next.objects.some((desired) => changes.get(desired)?.action !== "same"));
     if (later) await wait(wave.gates);
+    await settings.afterWave?.(wave);
   }
   await Promise.all([wait(waves.flatMap((wave) => wave.objects)), settings.applied?.()]);
   assertLease();

@@ -20,6 +20,7 @@ import { restoreByApply, waitOrRollBack } from "../rollout/rollback.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
 import { pendingOf } from "../rollout/wait.ts";
 import { paintChange } from "../../system/terminal.ts";
+import { pushImages } from "./push-images.ts";
 
 /** The result of deploying a stack. */
 export interface UpResult {
@@ -72,6 +73,7 @@ async function applyObjects(
   const outputs = targets.length > 0 && plan.inventory !== undefined ? plan.inventory.outputs : created;
   for (const line of changeLines(plan)) log(paintChange(line));
   if (confirm !== undefined) await confirm(await findLosses(kubectl, plan));
+  const afterWave = await pushImages(session, kubectl, evaluation, plan);
   await session.onRollout?.(rolloutOf(evaluation, plan.changes));
   await deleteUnstarted(session, kubectl, earlier, plan);
   if (!isEmptyPlan(plan)) {
@@ -84,6 +86,7 @@ async function applyObjects(
       services,
       offNodes,
       visitors: session.visitors,
+      afterWave,
       applied: applied && (() => applied(outputs)),
       log,
     });

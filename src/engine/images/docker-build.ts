@@ -4,7 +4,7 @@ import { buildxProgram } from "../../local/tools.ts";
 import { serverName } from "../../oci/credentials.ts";
 import { parseReference, registryUrl } from "../../oci/reference.ts";
 import { Repository } from "../../oci/repository.ts";
-import { parseImage } from "../../plan/images/index.ts";
+import { parseImage, outsideRegistryProblem } from "../../plan/images/index.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { inTemporaryDirectory, type Workspace } from "../../system/files.ts";
 import { removeLeftovers } from "../../system/lock.ts";
@@ -16,6 +16,8 @@ import { buildMessage, isImmutable, lacksContexts, pushMessage } from "./build-m
 import { withAppended, withContextImages } from "./copied-dockerfile.ts";
 import { isolatedDockerConfig } from "./docker-settings.ts";
 import { contentReference, type ImageJob, isReusable, randomTag, withoutTag } from "./image-job.ts";
+import { type StoredImage, storeImage } from "../../oci/stored-image.ts";
+import { formatProblem } from "../../plan/util/index.ts";
 
 export interface DockerProgram {
   readonly path: string;
@@ -36,6 +38,8 @@ interface Builder {
   /** Builds into the local Docker, or directly into the registry. */
   build(destination: "load" | "push", tags: readonly string[]): Promise<void>;
   push(name: string): Promise<ProcessResult>;
+  /** Exports an image of the local Docker. @returns a temporary archive */
+  save(name: string): Promise<string>;
   /** Moves a name of an image in the local Docker. */
   rename(from: string, to: string): Promise<void>;
 }
@@ -48,6 +52,17 @@ export function buildAsNamed(job: ImageJob, settings: BuildSettings): Promise<vo
 /** Builds an image into the local Docker. @returns its name with its content tag */
 export function buildLocally(job: ImageJob, settings: BuildSettings): Promise<string> {
   return withBuilder(job, settings, async (builder) => contentReference(job, await load(job, builder, settings)));
+}
+
+/** Builds an image into a directory, for a registry that Docker cannot reach. */
+export function buildAndStore(job: ImageJob, settings: BuildSettings, directory: string): Promise<StoredImage> {
+  const { platform = "" } = job.inputs;
+  if (platform.includes(","))
+    throw new Error(formatProblem(outsideRegistryProblem(`an image for several platforms (${platform})`)));
+  return withBuilder(job, settings, async (builder) => {
+    const tag = await load(job, builder, settings);
+    return storeImage(await builder.save(contentReference(job, tag)), directory, tag);
+  });
 }
 
 /** Pushes the content tag first: pods use the digest, so the stack's tag may stay as it is in a registry with immutable tags. @returns the digest */
@@ -185,6 +200,13 @@ async function withBuilder<Result>(
         // Docker itself uses plain HTTP for loopback addresses.
         const isPlain = isPodman && registryUrl(job.reference.registry).startsWith("http:");
         return run(docker.path, ["push", ...(isPlain ? ["--tls-verify=false"] : []), name]);
+      },
+      save: async (name) => {
+        reportBuild(job, "running", "compressing");
+        const archive = join(directory, "image.tar");
+        const { code, stderr } = await run(docker.path, ["save", "--output", archive, name]);
+        if (code !== 0) throw new Error(`docker save ${name} failed: ${stderr.trim()}`);
+        return archive;
       },
       rename: async (from, to) => {
         for (const args of [

@@ -1,3 +1,5 @@
+import { existsSync } from "node:fs";
+import { basename } from "node:path";
 import type { Workspace } from "../../system/files.ts";
 import { runProcess } from "../../system/process.ts";
 import type { Repository } from "../../oci/repository.ts";
@@ -6,8 +8,14 @@ import { pageContext, preparePage } from "../../program/dashboards-page.ts";
 import type { Outcome } from "../runtime/monitor.ts";
 import { hasUnknown, unknown } from "../runtime/registration.ts";
 import { refusedMessage } from "./build-messages.ts";
-import { buildAndPush, buildLocally, type DockerProgram } from "./docker-build.ts";
+import { buildAndPush, buildLocally, type DockerProgram, buildAndStore } from "./docker-build.ts";
 import { contentReference, type ImageJob, type ImageResource, readJob, withoutTag } from "./image-job.ts";
+import { imageDirectory, RegistryConnection, registryStartSeconds } from "./cluster-registry.ts";
+import { readStoredImage, type StoredImage } from "../../oci/stored-image.ts";
+import { kubeCache, kubeconfigFile } from "../kubernetes/cluster-access.ts";
+import { Kubectl } from "../kubernetes/kubectl.ts";
+import { toolPath } from "../../local/tools.ts";
+import { Interrupted } from "../../system/errors.ts";
 
 /** An image that a stack builds, and that its registry has. */
 export interface PushedImage {
@@ -28,6 +36,8 @@ export interface ImageBuildSettings {
   readonly pushed?: ((image: PushedImage) => Promise<void>) | undefined;
   /** Cluster that loads images from the local Docker. @default images are pushed */
   readonly loadsInto?: ToolCluster | undefined;
+  /** Whether the caller pushes the images for the cluster's registry, which may not exist yet. @default false */
+  readonly defersPush?: boolean;
   /** Only called if something must be built. */
   readonly docker: () => Promise<DockerProgram>;
 }
@@ -39,6 +49,8 @@ export interface ImageResult {
   readonly built: boolean;
   /** Why the registry did not respond at preview. */
   readonly fault?: string | undefined;
+  /** What the caller has yet to push, and the namespace of the cluster's registry. */
+  readonly unpushed?: { readonly image: StoredImage; readonly namespace: string };
 }
 
 /**
@@ -65,15 +77,17 @@ export class ImageProvider {
     const job = readJob(resource, this.#settings.workspace);
     const { loadsInto } = this.#settings;
     if (loadsInto !== undefined) return this.#load(resource, job, loadsInto);
+    const { registryNamespace } = resource.inputs;
+    if (typeof registryNamespace === "string") return this.#keepInCluster(resource, job, registryNamespace);
     if (this.#settings.preview) {
       const known = await job.repository.find(job.contextTag).catch((error: unknown) => error as Error);
-      if (known instanceof Error) return this.#outcome(resource, undefined, true, known.message);
+      if (known instanceof Error) return this.#outcome(resource, undefined, true, { fault: known.message });
       if (known.state === "found") return this.#outcome(resource, byDigest(job, known.digest), false);
       const fault =
         known.state === "refused"
           ? `${refusedMessage(job, `status ${known.status}`)}, unless the repository does not exist yet: the first push creates it`
           : undefined;
-      return this.#outcome(resource, undefined, true, fault);
+      return this.#outcome(resource, undefined, true, { ...(fault !== undefined && { fault }) });
     }
     const before = await job.repository.find(job.contextTag);
     if (before.state === "found") {
@@ -99,12 +113,46 @@ export class ImageProvider {
     return this.#outcome(resource, reference, !isBuilt);
   }
 
+  /** Takes the image of these files from the cluster's registry, or else from an earlier build of this clone, or else builds it. */
+  async #keepInCluster(resource: ImageResource, job: ImageJob, namespace: string): Promise<Outcome> {
+    const { workspace, preview, defersPush = false, log } = this.#settings;
+    const [stack, build] = [job.reference.tag, basename(job.reference.repository)];
+    const access = { kubeconfig: kubeconfigFile(workspace, stack) };
+    const connect = async (waitSeconds: number): Promise<RegistryConnection> => {
+      const kubectl = new Kubectl({ path: await toolPath("kubectl"), access, cacheDir: kubeCache(workspace) });
+      return RegistryConnection.open(kubectl, namespace, waitSeconds);
+    };
+    try {
+      using registry = existsSync(access.kubeconfig) ? await connect(0) : undefined;
+      const digest = await registry?.find(build, job.contextTag);
+      if (digest !== undefined) return this.#outcome(resource, byDigest(job, digest), false);
+    } catch (error) {
+      // This run may create or repair the registry. If not, the push reports the cause.
+      if (error instanceof Interrupted) throw error;
+    }
+    const directory = imageDirectory(workspace, stack, build);
+    const last = readStoredImage(directory);
+    const stored = last?.tag === job.contextTag ? last : undefined;
+    if (preview) return this.#outcome(resource, stored && byDigest(job, stored.digest), true);
+    const image = stored ?? (await buildAndStore(job, this.#settings, directory));
+    if (defersPush)
+      return this.#outcome(resource, byDigest(job, image.digest), true, { unpushed: { image, namespace } });
+    using registry = await connect(registryStartSeconds);
+    await registry.push(image, log);
+    return this.#outcome(resource, byDigest(job, image.digest), true);
+  }
+
   async #report({ imageName, repository, inputs: { context } }: ImageJob, digest: string): Promise<void> {
     await this.#settings.pushed?.({ name: withoutTag(imageName), digest, context, repository });
   }
 
-  #outcome(resource: ImageResource, reference: string | undefined, built: boolean, fault?: string): Outcome {
-    this.results.push({ name: resource.name, reference, built, ...(fault !== undefined && { fault }) });
+  #outcome(
+    resource: ImageResource,
+    reference: string | undefined,
+    built: boolean,
+    details?: Pick<ImageResult, "fault" | "unpushed">,
+  ): Outcome {
+    this.results.push({ name: resource.name, reference, built, ...details });
     const imageName = resource.inputs["imageName"];
     const baseImageName = typeof imageName === "string" ? withoutTag(imageName) : unknown;
     // A command returns the reference as its output.

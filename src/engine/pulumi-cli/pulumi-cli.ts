@@ -36,6 +36,7 @@ import {
 import { targetFlags } from "./pulumi-targets.ts";
 import { excludedFlags, mislabelledJobs, staleObjects, stateEntries } from "./state-objects.ts";
 import { reportChecks, rolloutOf, supervise } from "./supervise.ts";
+import { usesClusterRegistry } from "../../plan/images/index.ts";
 
 /** The Pulumi CLI on a stack that exists. */
 export interface Pulumi {
@@ -252,6 +253,8 @@ async function prepareDestroy(onStack: OnStack, settings: PulumiSettings): Promi
 async function reportImages(images: readonly BuiltImage[], { workspace, pushed }: PulumiSettings): Promise<void> {
   for (const { imageName, digest, context, credentials } of images) {
     const { registry, repository: path } = parseReference(imageName);
+    // The cluster's registry has neither SBOMs nor signatures.
+    if (usesClusterRegistry({ registry })) continue;
     const repository = new Repository(registry, path, credentials);
     const image = { name: withoutTag(imageName), digest, context: resolve(workspace.root, context), repository };
     await pushed?.(image).catch((error: unknown) => {

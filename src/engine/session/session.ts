@@ -114,7 +114,7 @@ export async function evaluate(session: Session, purpose: "up" | "preview" | "do
   const { workspace, log, config } = session;
   const preview = purpose !== "up";
   using ssh = new Ssh(workspace);
-  const images = imageProvider(session, preview);
+  const images = imageProvider(session, preview, { defersPush: true });
   const steps = new HostStepProvider({ workspace, ssh, purpose, log });
   const providers: ResourceProviders = {
     image: async (resource) => (purpose === "down" ? images.unresolved(resource) : images.make(resource)),
@@ -157,8 +157,12 @@ export function objectsOf(session: Session, resources: readonly Registration[]):
   return objects;
 }
 
-export function imageProvider({ workspace, log, tools, pushed, loadsInto }: Session, preview: boolean): ImageProvider {
-  return new ImageProvider({ workspace, preview, log, docker: () => tools.docker(), pushed, loadsInto });
+export function imageProvider(
+  { workspace, log, tools, pushed, loadsInto }: Session,
+  preview: boolean,
+  { defersPush = false } = {},
+): ImageProvider {
+  return new ImageProvider({ workspace, preview, log, docker: () => tools.docker(), pushed, loadsInto, defersPush });
 }
 
 /** Runs the stack's program with the caller's resource makers. */

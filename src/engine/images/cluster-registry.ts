@@ -1,0 +1,153 @@
+import { createReadStream } from "node:fs";
+import { basename, join } from "node:path";
+import { listRepositories, Repository } from "../../oci/repository.ts";
+import { blobFile, blobsOf, type StoredImage } from "../../oci/stored-image.ts";
+import { clusterRegistry, ownRepository } from "../../plan/images/index.ts";
+import { registryConfigFile } from "../../plan/platform/index.ts";
+import { count } from "../../plan/util/index.ts";
+import { Interrupted } from "../../system/errors.ts";
+import type { Workspace } from "../../system/files.ts";
+import { type Forward, forwardPort } from "../../system/port-forward.ts";
+import { lastLines, pause } from "../../system/process.ts";
+import { reportTask } from "../../system/progress.ts";
+import { isForbidden, type Kubectl } from "../kubernetes/kubectl.ts";
+import { statusOf } from "../kubernetes/live-fields.ts";
+import { getOne, getPermitted } from "../kubernetes/read-objects.ts";
+
+/** Where a clone keeps the image that it has last built for a stack's cluster. The directory has the name of the build. */
+export const imageDirectory = ({ stateDir }: Workspace, stack: string, build: string): string =>
+  join(stateDir, "built-images", stack, build);
+
+/** Time for a new pod of the registry to get its volume and its own image. */
+export const registryStartSeconds = 180;
+
+export const lostRegistryFix =
+  "if its host is lost, run npx quorum control-plane replace, or set quorum:images.registry to deploy without it";
+
+/** A registry lists only tags, and a content tag moves if the same files are built again. So each image also has its digest as a tag. */
+const digestTag = "digest-";
+
+/** An image in the cluster's registry. */
+export interface ListedImage {
+  readonly path: string;
+  readonly digest: string;
+}
+
+/** A connection to the private registry of a stack's cluster, through the API server. */
+export class RegistryConnection implements Disposable {
+  readonly #kubectl: Kubectl;
+  readonly #namespace: string;
+  readonly #forward: Forward;
+  readonly #host: string;
+
+  private constructor(kubectl: Kubectl, namespace: string, forward: Forward) {
+    this.#kubectl = kubectl;
+    this.#namespace = namespace;
+    this.#forward = forward;
+    this.#host = `127.0.0.1:${forward.port}`;
+  }
+
+  /** @throws if the registry does not run within the time */
+  static async open(kubectl: Kubectl, namespace: string, waitSeconds = 0): Promise<RegistryConnection> {
+    const { name, pod, port } = clusterRegistry;
+    const ends = performance.now() + waitSeconds * 1000;
+    for (; ; await pause(1000)) {
+      try {
+        const live = await getOne(kubectl, "statefulset", namespace, name, { timeoutSeconds: 10 });
+        if (statusOf(live).readyReplicas !== 1) throw new Error("its pod is not ready");
+        return new RegistryConnection(kubectl, namespace, await forwardPort(kubectl, { namespace, pod, port }));
+      } catch (error) {
+        if (error instanceof Interrupted || isForbidden(error)) throw error;
+        if (performance.now() < ends) continue;
+        throw new Error(
+          `the registry in the cluster cannot be reached (${(error as Error).message}); see kubectl describe pod -n ${namespace} ${pod}; ${lostRegistryFix}`,
+          { cause: error },
+        );
+      }
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#forward[Symbol.dispose]();
+  }
+
+  /** The digest of a build's image with this tag or digest; undefined if the registry does not have it. */
+  async find(build: string, reference: string): Promise<string | undefined> {
+    const found = await this.#repository(pathOf(build)).find(reference);
+    return found.state === "found" ? found.digest : undefined;
+  }
+
+  /** Sends the layers that no image of the registry has. */
+  async push(image: StoredImage, log: (line: string) => void): Promise<void> {
+    const { directory, manifest, digest, tag } = image;
+    const build = basename(directory);
+    const task = { name: `push of ${build}` };
+    const repository = this.#repository(pathOf(build));
+    const sent = { layers: 0, bytes: 0 };
+    try {
+      const all = await listRepositories(this.#host);
+      for (const [index, blob] of blobsOf(image).entries()) {
+        reportTask({ ...task, state: "running", text: `${index} of ${count(manifest.layers.length, "layer")}` });
+        await repository.mount(blob, all);
+        await repository.putStream(blob, () => {
+          if (blob !== manifest.config) sent.layers++;
+          sent.bytes += blob.size;
+          return Promise.resolve(createReadStream(blobFile(directory, blob)));
+        });
+      }
+      // The content tag comes last, as it tells the next run that nothing is left to do.
+      for (const name of [digest.replace("sha256:", digestTag), tag]) await repository.putManifest(manifest, name);
+    } catch (error) {
+      reportTask({ ...task, state: "failed", text: "not pushed" });
+      if (error instanceof Interrupted) throw error;
+      throw new Error(
+        `image ${build} was not pushed to the registry in the cluster; check the connection and the disk of its host, and run the command again, which continues the push: ${(error as Error).message}`,
+        { cause: error },
+      );
+    }
+    reportTask({ ...task, state: "done", text: "pushed" });
+    const size = `${(sent.bytes / 2 ** 20).toFixed(1)} MiB`;
+    log(`image ${build}: sent ${sent.layers} of ${count(manifest.layers.length, "layer")} to the cluster, ${size}`);
+    await this.#replaceWaitingPods(digest);
+  }
+
+  /** After a failed pull, a kubelet waits up to five minutes before it tries again. */
+  async #replaceWaitingPods(digest: string): Promise<void> {
+    const pending = await getPermitted(this.#kubectl, ["pods", "-A", "--field-selector", "status.phase=Pending"]);
+    for (const pod of pending ?? []) {
+      const { containerStatuses = [], initContainerStatuses = [] } = statusOf(pod);
+      const waits = [...containerStatuses, ...initContainerStatuses].some(
+        ({ image, state }) => image.endsWith(digest) && state?.waiting?.reason?.includes("ImagePull") === true,
+      );
+      const { name, namespace = "", ownerReferences } = pod.metadata;
+      // A Job would count the deletion as a failure, and nothing replaces a pod without an owner.
+      const [owner] = (ownerReferences ?? []) as { readonly kind: string }[];
+      if (waits && owner !== undefined && owner.kind !== "Job")
+        await this.#kubectl.call(["delete", "pod", name, "-n", namespace, "--ignore-not-found", "--wait=false"]);
+    }
+  }
+
+  /** All images, also those of builds that the stack no longer has. */
+  async list(): Promise<ListedImage[]> {
+    const images: ListedImage[] = [];
+    for (const path of await listRepositories(this.#host))
+      for (const tag of await this.#repository(path).tags())
+        if (tag.startsWith(digestTag)) images.push({ path, digest: tag.replace(digestTag, "sha256:") });
+    return images;
+  }
+
+  /** Deletes images, and the layers that only they have. The caller must hold the stack's Lease, as a running push would lose its layers. */
+  async delete(images: readonly ListedImage[]): Promise<void> {
+    for (const { path, digest } of images) await this.#repository(path).deleteManifest(digest);
+    const command = ["registry", "garbage-collect", registryConfigFile];
+    const { code, stderr } = await this.#kubectl.exec(["-n", this.#namespace, clusterRegistry.pod, "--", ...command]);
+    if (code !== 0) throw new Error(`the registry's garbage collection failed: ${lastLines(stderr, 1).join("")}`);
+  }
+
+  /** The registry ignores credentials. Without any, Docker's credential helper would be asked. */
+  #repository(path: string): Repository {
+    return new Repository(this.#host, path, { username: "quorum", password: "" });
+  }
+}
+
+const pathOf = (build: string): string => `${basename(ownRepository(clusterRegistry.host))}/${build}`;
