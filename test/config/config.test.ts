@@ -406,7 +406,7 @@ describe("an invalid configuration", () => {
       "no registry",
       { ...good, images: { builds: { app: { context: "app" } } } },
       [
-        "quorum:images.registry is missing, but quorum:images.builds.app needs a registry that the nodes pull from; set its host, optionally with a port or path, for example localhost:5000",
+        "quorum:images.registry is missing, but quorum:images.builds.app needs a registry that the nodes pull from; set its host, optionally with a port or path, for example localhost:5000; own hosts keep the images themselves if they have network.firewall and network.enforcePolicies, and the stack has no quorum:registry",
       ],
     ],
     [
