@@ -15,7 +15,7 @@ import { isOffline } from "../config/offline.ts";
 import { projectRoot, stateDir } from "../system/paths.ts";
 import { buildArgs } from "./build-args.ts";
 import { createProvider } from "./cluster/cluster-provider.ts";
-import { isShippedPage, pageContext, preparePage } from "./dashboards-page.ts";
+import { isShippedPage, pageContext, preparePage, reservePageContext } from "./dashboards-page.ts";
 import { stateInContext } from "./state-in-context.ts";
 
 /** Shared inputs of all parts of the stack. */
@@ -67,8 +67,11 @@ export function openStack(config: StackConfig, stack: string, cluster: ControlPl
 
 /** Pulumi's Docker provider reads a context as soon as its image is declared. The direct engine prepares one when it gets to it. */
 export async function prepareBuildContexts({ images }: StackConfig): Promise<void> {
-  const hasPage = Object.values(images.builds).some((build) => build.digest === undefined && isShippedPage(build));
-  if (hasPage && pulumi.runtime.hasEngine()) await preparePage(projectRoot, (line) => void pulumi.log.info(line));
+  const page = Object.values(images.builds).find((build) => build.digest === undefined && isShippedPage(build));
+  if (page === undefined) return;
+  if (pulumi.runtime.hasEngine()) await preparePage(projectRoot, (line) => void pulumi.log.info(line));
+  // An image that a command builds hashes its context when it is declared, for a trigger that only Pulumi's engine uses.
+  else if (usesClusterRegistry(images) || images.immutableTags || "platforms" in page) reservePageContext(projectRoot);
 }
 
 /** A render only warns: it builds nothing by itself, and `diff` also renders the commit before the fix. */

@@ -65,6 +65,11 @@ async function build(sources: string, directory: string, hash: string): Promise<
   return result;
 }
 
+/** Lets a project's `pageContext` exist without building the page. `preparePage` replaces it, as it has no stamp. */
+export function reservePageContext(project: string): void {
+  writeFileSync(join(ensureDir(join(project, pageContext), 0o700), "Dockerfile"), "", { flag: "a" });
+}
+
 /** Copies the built page into a project's `pageContext`, unless it is there. */
 export async function preparePage(project: string, log: (line: string) => void, from = packageRoot): Promise<void> {
   const [built, context] = [await builtPage(log, from), join(project, pageContext)];
