@@ -3,6 +3,7 @@ import type { Config } from "../config/parse.ts";
 import { toolPath } from "../local/tools.ts";
 import { expectedClusterId, refuseOtherCluster } from "../program/cluster/cluster-identity.ts";
 import { readPath } from "../program/cluster/cluster-reads.ts";
+import { ensureKubeconfig } from "./control-plane/ensure-kubeconfig.ts";
 import { printToStderr } from "./output.ts";
 import { stackAccess, kubeCache } from "../engine/kubernetes/cluster-access.ts";
 import { isOurs, plainHome } from "../engine/inventory/stack-home.ts";
@@ -13,6 +14,7 @@ import { type Stack, workspace } from "../engine/stack-file/load-stack.ts";
 
 /** A stack's configuration and a client for its cluster, for commands that do not run its program. */
 export async function openStackCluster(stack: Stack): Promise<{ config: Config; kubectl: Kubectl }> {
+  await ensureKubeconfig(stack);
   const config = stack.onThisMachine().config();
   return { config, kubectl: await kubectlFor(config, stack.name) };
 }
@@ -21,9 +23,11 @@ export async function openStackCluster(stack: Stack): Promise<{ config: Config; 
  * Like `openStackCluster`, for the commands that find the objects of a deployed stack by their namespace and name. Two stack files can
  * name the same namespace, but only one of them is deployed there.
  *
- * @throws if a namespace of the stack belongs to another stack, or to none
+ * @throws if its hosts give no kubeconfig; if a namespace of the stack belongs to another stack, or to none
  */
 export async function openOwnStack(stack: Stack): Promise<{ config: Config; kubectl: Kubectl }> {
+  const failure = await ensureKubeconfig(stack);
+  if (failure !== undefined) throw new Error(failure);
   const { config, kubectl } = await openStackCluster(stack);
   const roles = new Map(planConnections(config).places.map((role) => [config.namespaces[role], role]));
   // An entry can have its objects in a namespace that it shares, such as kube-system.

@@ -20,6 +20,7 @@ import { enforce, evaluatePolicies } from "../engine/session/enforce-policy.ts";
 import { type Stack, workspace } from "../engine/stack-file/load-stack.ts";
 import { newOwner } from "../engine/stack-file/owner.ts";
 import { awaitEarlierMigrations } from "./app/earlier-migrations.ts";
+import { ensureKubeconfig } from "./control-plane/ensure-kubeconfig.ts";
 import { openStackCluster } from "./open-cluster.ts";
 import { deployTimeoutSeconds } from "./options/deploy-timeout.ts";
 import type { Log } from "./output.ts";
@@ -33,9 +34,10 @@ export type StackEngine = EngineChoice & { readonly isUnchecked: boolean };
 export async function engineOf(run: Run): Promise<StackEngine> {
   if (run.engine !== undefined) return run.engine;
   const choice = await chooseFor(run);
-  if (choice.engine === "direct" || choice.isNew || !lacksKubeconfig(run)) return choice;
-  // In a new clone, Pulumi's state has the kubeconfig of the stack's hosts. Their cluster shows whether that state still counts.
-  await (await openPulumiEngine(run, choice)).outputs(false);
+  if (!lacksKubeconfig(run)) return choice;
+  // In a new clone, Pulumi's state or a host has the kubeconfig. The cluster then shows which engine has the stack.
+  if (choice.engine === "cli" && !choice.isNew) await (await openPulumiEngine(run, choice)).outputs(false);
+  await ensureKubeconfig(run.stack);
   return lacksKubeconfig(run) ? choice : chooseFor(run);
 }
 

@@ -11,12 +11,18 @@ import { addressOf, type OperationSettings, runOn } from "./run-operation.ts";
 /**
  * Copies the kubeconfig from a stack's first host, if that has one, as operations change its certificates. A new clone, which has none, also
  * asks the other control-plane hosts.
+ *
+ * @returns the message of each login that has failed
  */
-export async function fetchKubeconfig(controlPlane: OperationSettings["controlPlane"], stack: string): Promise<void> {
+export async function fetchKubeconfig(
+  controlPlane: OperationSettings["controlPlane"],
+  stack: string,
+): Promise<string[]> {
   const plan = planControlPlane(controlPlane);
   // With a wrong address, that of another cluster must not replace the stack's.
   const check = `[ "$(cat ${hostDirectory}/cluster)" = ${shellQuote(plan.clusterName)} ] || exit 1`;
   using ssh = new Ssh(workspace);
+  const failures: string[] = [];
   const file = kubeconfigFile(workspace, stack);
   const others = plan.hosts.filter(({ name, role }) => role === "control-plane" && name !== plan.first.name);
   for (const { name, address, sshAddress = address } of [plan.first, ...others]) {
@@ -27,7 +33,9 @@ export async function fetchKubeconfig(controlPlane: OperationSettings["controlPl
     } catch (error) {
       // The command reports it when it needs the host.
       if (!(error instanceof HostUnreachable)) throw error;
+      failures.push(error.message);
     }
-    if (existsSync(file)) return;
+    if (existsSync(file)) break;
   }
+  return failures;
 }

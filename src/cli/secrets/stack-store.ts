@@ -2,7 +2,6 @@ import type { Config } from "../../config/parse.ts";
 import { isForbidden, type Kubectl, KubectlError, NoResponseError } from "../../engine/kubernetes/kubectl.ts";
 import type { Stack } from "../../engine/stack-file/load-stack.ts";
 import { attempt } from "../../plan/util/index.ts";
-import { fetchKubeconfig } from "../control-plane/fetch-kubeconfig.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import { lacksKubeconfig } from "../open-engine.ts";
 import { openDeployedCluster } from "../releases/deployed-cluster.ts";
@@ -21,16 +20,7 @@ export interface StackStore extends Store {
 
 /** Gives a new clone the kubeconfig of the stack's own hosts, from Pulumi's state or from a host. @returns whether there is a cluster */
 export async function reachCluster(run: Run): Promise<boolean> {
-  if (!lacksKubeconfig(run) || (await openDeployedCluster(run)) !== undefined) return true;
-  const { controlPlane } = run.stack.config({ secrets: "available" });
-  // The hosts on this machine belong to one checkout.
-  if (
-    controlPlane.mode === "kubeadm" &&
-    !controlPlane.local &&
-    controlPlane.ssh.privateKey?.startsWith("unset:") !== true
-  )
-    await fetchKubeconfig(controlPlane, run.stack.name);
-  return !lacksKubeconfig(run);
+  return !lacksKubeconfig(run) || (await openDeployedCluster(run)) !== undefined;
 }
 
 export async function openStore(stack: Stack): Promise<StackStore> {

@@ -182,7 +182,7 @@ function explainFailure(address: HostAddress, result: ProcessResult, directory: 
   if (/permission denied/i.test(result.stderr))
     return {
       rule: `${where}: ${reason}`,
-      fix: "set quorum:controlPlane.ssh to a user and key that the host accepts",
+      fix: `${address.privateKey === undefined ? "add your key to your agent with ssh-add, or " : ""}set quorum:controlPlane.ssh to a user and key that the host accepts`,
       optionFix: "add a key that the server accepts to your agent with ssh-add FILE, or name another user",
     };
   if (/sudo/.test(result.stderr))

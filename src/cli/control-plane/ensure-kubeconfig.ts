@@ -1,0 +1,41 @@
+import { existsSync } from "node:fs";
+import { stackAccess } from "../../engine/kubernetes/cluster-access.ts";
+import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
+import { Interrupted } from "../../system/errors.ts";
+
+/** The attempt for each stack file, so that a command asks new servers, or waits for one that is off, only once. */
+const attempts = new WeakMap<object, Promise<string>>();
+
+/**
+ * Gives a new clone the kubeconfig of the stack's own servers, over SSH. The hosts on this machine belong to one checkout.
+ *
+ * @returns the reason if it still lacks it
+ */
+export async function ensureKubeconfig(stack: Stack): Promise<string | undefined> {
+  const config = stack.config();
+  if (config.controlPlane.mode !== "kubeadm" || config.controlPlane.local) return undefined;
+  const exists = (): boolean => existsSync(stackAccess(config, workspace, stack.name).kubeconfig ?? "");
+  if (exists()) return undefined;
+  const attempt = attempts.get(stack.options.source) ?? askHosts(stack);
+  attempts.set(stack.options.source, attempt);
+  const reason = await attempt;
+  return exists() ? undefined : reason;
+}
+
+/** @returns the reason in case that no host has given it */
+async function askHosts(stack: Stack): Promise<string> {
+  const { fetchKubeconfig } = await import("./fetch-kubeconfig.ts");
+  const unread = (reason: string): string =>
+    `the kubeconfig of stack ${stack.name} cannot be read from its hosts: ${reason}`;
+  try {
+    const { controlPlane } = stack.config({ secrets: "available" });
+    const [failure] = controlPlane.mode === "kubeadm" ? await fetchKubeconfig(controlPlane, stack.name) : [];
+    return failure === undefined
+      ? `stack ${stack.name} is not deployed yet; run npx quorum up --stack ${stack.name}`
+      : unread(failure);
+  } catch (error) {
+    if (error instanceof Interrupted) throw error;
+    // This machine lacks the key, or the client.
+    return unread((error as Error).message);
+  }
+}
