@@ -1,16 +1,16 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Config } from "../config/parse.ts";
 import { readDelivery } from "../engine/inventory/delivered.ts";
-import type { Kubectl } from "../engine/kubernetes/kubectl.ts";
+import { type Kubectl, KubectlError } from "../engine/kubernetes/kubectl.ts";
 import { getItems } from "../engine/kubernetes/read-objects.ts";
-import { hostnamesOf, stackIngresses } from "../plan/ingress/index.ts";
+import { acmeHostnames } from "../plan/ingress/index.ts";
 import { list } from "../plan/util/index.ts";
 import type { Log } from "./output.ts";
 
-/** A Certificate, a Challenge or a ClusterIssuer. */
-interface CertManagerObject {
+/** A Certificate, a CertificateRequest, a Challenge or a ClusterIssuer. */
+export interface CertManagerObject {
   readonly kind: string;
-  readonly metadata: { readonly name: string };
+  readonly metadata: { readonly name: string; readonly namespace?: string; readonly uid?: string };
   readonly spec: { readonly dnsNames?: readonly string[]; readonly dnsName?: string };
   readonly status?: {
     readonly reason?: string;
@@ -18,29 +18,62 @@ interface CertManagerObject {
   };
 }
 
-const kinds = "clusterissuers.cert-manager.io,certificates.cert-manager.io,challenges.acme.cert-manager.io";
+const kinds =
+  "clusterissuers.cert-manager.io,certificates.cert-manager.io,certificaterequests.cert-manager.io,challenges.acme.cert-manager.io";
 
 const isReady = ({ status }: CertManagerObject): boolean =>
   status?.conditions?.some((condition) => condition.type === "Ready" && condition.status === "True") === true;
 
-/** Waits until each hostname with the stack's own issuer has its certificate. @throws with cert-manager's reason for each that has none */
+export const readCertManager = (kubectl: Kubectl): Promise<CertManagerObject[]> =>
+  getItems(kubectl, [kinds, "--all-namespaces"]);
+
+export const hasCertificate = (objects: readonly CertManagerObject[], hostname: string): boolean =>
+  objects.some((item) => item.spec.dnsNames?.includes(hostname) === true && isReady(item));
+
+/** After an order was held, cert-manager waits for minutes before it tries again, unless the request changes. */
+async function retryRequests(kubectl: Kubectl, objects: readonly CertManagerObject[]): Promise<void> {
+  const annotation = `quorum.dev/retried-at=${new Date().toISOString()}`;
+  for (const { metadata } of objects.filter((item) => item.kind === "CertificateRequest" && !isReady(item)))
+    // A failure only means a longer wait.
+    await kubectl
+      .call([
+        "annotate",
+        "certificaterequests.cert-manager.io",
+        metadata.name,
+        "-n",
+        metadata.namespace ?? "",
+        "--overwrite",
+        annotation,
+      ])
+      .catch((error: unknown) => {
+        if (!(error instanceof KubectlError)) throw error;
+      });
+}
+
+/**
+ * Waits until each hostname with the stack's own issuer has its certificate.
+ *
+ * @param held the hostnames for which none is ordered, and so neither for the names that share it
+ * @throws with cert-manager's reason for each that has none
+ */
 export async function waitForCertificates(
   kubectl: Kubectl,
   config: Config,
   stack: string,
   seconds: number,
   log: Log,
+  held: readonly string[] = [],
 ): Promise<void> {
   // After a handover, a new hostname has no Ingress until the GitOps tool applies it.
   if ((await readDelivery(kubectl, stack, config.namespaces.apps)) !== undefined) return;
   const issuer = config.ingress.acme?.issuer;
-  const ingresses = Object.values(stackIngresses(config)).filter(({ tls }) => tls?.issuer === issuer);
-  const hostnames = [...new Set(ingresses.flatMap(hostnamesOf))];
+  const hostnames = acmeHostnames(config).filter((name) => !held.includes(name));
   const deadline = Date.now() + seconds * 1000;
   for (let round = 0; ; round++) {
-    const objects = await getItems<CertManagerObject>(kubectl, [kinds, "--all-namespaces"]);
+    const objects = await readCertManager(kubectl);
     const certificatesOf = (name: string) => objects.filter(({ spec }) => spec.dnsNames?.includes(name));
-    const open = hostnames.filter((name) => !certificatesOf(name).some(isReady));
+    const sharing = held.flatMap(certificatesOf).flatMap(({ spec }) => spec.dnsNames ?? []);
+    const open = hostnames.filter((name) => !hasCertificate(objects, name) && !sharing.includes(name));
     if (open.length === 0) return;
     if (Date.now() >= deadline) {
       const failing = objects.find(
@@ -55,6 +88,7 @@ export async function waitForCertificates(
       );
     }
     if (round === 0) log(`waiting for the certificates of ${list(open)}`);
+    if (round % 5 === 0 && config.controlPlane.mode === "kubeadm") await retryRequests(kubectl, objects);
     await sleep(3000);
   }
 }

@@ -18,15 +18,16 @@ import { compareHosts } from "./control-plane/host-check.ts";
 import { hostNeeds } from "./control-plane/prepare-hosts.ts";
 import type { DeployHooks } from "./deploy-stack.ts";
 import { refuseDelivered } from "./gitops/refuse-delivered.ts";
+import { holdOrders } from "./hold-orders.ts";
 import { openStackCluster } from "./open-cluster.ts";
-import { engineOf, openEngine } from "./open-engine.ts";
+import { engineOf, ignoreOutage, lacksKubeconfig, openEngine } from "./open-engine.ts";
 import { dataLossPrompt } from "./options/data-loss-prompt.ts";
 import { outputLines } from "./output.ts";
 import { recordRelease } from "./releases/record-release.ts";
 import type { Run } from "./run.ts";
 import { savingSecrets } from "./secrets/save-secrets.ts";
 import { exporterImages } from "../plan/catalog/index.ts";
-import { refuse, withoutKeys } from "../plan/util/index.ts";
+import { list, refuse, withoutKeys } from "../plan/util/index.ts";
 import { isConcise, isTerminal } from "../system/progress.ts";
 import { recordHostSteps } from "./control-plane/unchanged-hosts.ts";
 import { usesClusterRegistry } from "../plan/images/index.ts";
@@ -144,10 +145,13 @@ export async function apply(
           await onRollout?.(rollout);
           // The direct engine has run all host steps by now, so a rollout that fails can be rolled back without them.
           if (isDirect && run.hosts !== undefined) await recordHostSteps(run);
+          if (isDirect) await holdCertificates(run);
         },
         ...options,
       }),
     );
+  // Pulumi's engine reports its rollout only after objects have changed.
+  if (!isDirect) await holdCertificates(run);
   const deploy = () => (openDevEngine === undefined ? reportingKilledPods(run, () => recordRelease(run, up)) : up());
   const { outputs, summary } = await withJobLogs(run, migrationsOf(run.stack.config()), deploy);
   if (!isDirect) await recordHostSteps(run);
@@ -193,11 +197,30 @@ export async function verifyBackups(run: Run): Promise<void> {
   await (await import("./backup/first-backups.ts")).runFirstBackups(run);
 }
 
+const getsCertificates = ({ stack, options }: Run): boolean =>
+  stack.config().ingress.acme !== undefined && options.targets === undefined;
+
+/** Runs before an Ingress can ask for a certificate. `verifyCertificates` reports the records, and any failure. */
+async function holdCertificates(run: Run): Promise<void> {
+  if (!getsCertificates(run) || lacksKubeconfig(run)) return;
+  await openStackCluster(run.stack)
+    .then(({ kubectl, config }) => holdOrders(kubectl, config))
+    .catch(ignoreOutage);
+}
+
 /** Waits for the certificates of the stack's own issuer, after a deployment of the whole stack. */
 export async function verifyCertificates(run: Run): Promise<void> {
-  if (run.stack.config().ingress.acme === undefined || run.options.targets !== undefined) return;
+  if (!getsCertificates(run)) return;
   const { config, kubectl } = await openStackCluster(run.stack);
-  await waitForCertificates(kubectl, config, run.stack.name, Math.min(run.options.timeoutSeconds, 180), run.log);
+  // The records may have been corrected during the deployment.
+  const records = await holdOrders(kubectl, config);
+  for (const { text } of records) run.log(`warning: ${text}`);
+  const held = records.filter(({ isHeld }) => isHeld).map(({ hostname }) => hostname);
+  if (held.length > 0)
+    run.log(
+      `no certificate is ordered for ${list(held)} yet; once DNS is right, run npx quorum up --stack ${run.stack.name} again`,
+    );
+  await waitForCertificates(kubectl, config, run.stack.name, Math.min(run.options.timeoutSeconds, 180), run.log, held);
 }
 
 export function hasLocalHosts({ stack }: Run): boolean {

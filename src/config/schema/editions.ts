@@ -58,6 +58,8 @@ export interface EditionDefaults {
   readonly kubeProxyCpuMillis: number | undefined;
   /** Whether the platform on own servers requests what it was measured to use, instead of its limits. */
   readonly requestsMeasuredUse: boolean;
+  /** Whether `up` orders no certificate for a hostname that does not point to the own hosts. */
+  readonly checksDns: boolean;
   /** Whether own hosts close the cluster's ports to other machines. */
   readonly hasFirewall: boolean;
   /** Whether own hosts delay a shutdown until their pods have ended. */
@@ -97,6 +99,7 @@ const first: EditionDefaults = {
   hasExporters: false,
   kubeProxyCpuMillis: undefined,
   requestsMeasuredUse: false,
+  checksDns: false,
   hasFirewall: false,
   shutsDownGracefully: false,
   surgesIngress: false,
@@ -138,6 +141,7 @@ const fourth: EditionDefaults = {
   hasExporters: true,
   kubeProxyCpuMillis: 50,
   requestsMeasuredUse: true,
+  checksDns: true,
   hasFirewall: true,
   shutsDownGracefully: true,
   surgesIngress: true,

@@ -114,6 +114,11 @@ export const ingressSchema = mapping({
     caCertificate: pemCertificate
       .optional()
       .describe("CA of the ACME server's own certificate, if it is not a public one."),
+    checkDns: flag()
+      .optional()
+      .describe(
+        "With `hostPorts`, whether `up` orders no certificate for a hostname that this machine resolves to other addresses than the hosts'. Default: true from edition 4 on.",
+      ),
     chart: text("a directory or an archive of the project", "vendor/cert-manager.tgz", localName)
       .optional()
       .describe("cert-manager's chart. Default: from its repository or, if that is unreachable, from its Go module."),

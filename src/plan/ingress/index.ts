@@ -12,4 +12,4 @@ export {
   hostServiceAddresses,
   hostServiceWarnings,
 } from "./host-ports.ts";
-export { type IngressSources, issuersOf, stackIngresses } from "./stack-ingresses.ts";
+export { acmeHostnames, type IngressSources, issuersOf, stackIngresses } from "./stack-ingresses.ts";

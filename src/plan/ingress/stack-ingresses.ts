@@ -1,5 +1,7 @@
+import type { StackKeys } from "../../config/schema/slice.ts";
 import { partsWithIngress, type ReachedPart } from "../catalog/index.ts";
 import { stringsIn } from "../util/index.ts";
+import { hostnamesOf } from "./ingress.ts";
 
 interface StackIngress {
   readonly hostname: string | readonly string[];
@@ -20,6 +22,15 @@ export function stackIngresses({ services, monitoring }: IngressSources): Record
     ...partsWithIngress(monitoring).map((name) => [`monitoring.${name}`, monitoring[name].ingress] as const),
   ];
   return Object.fromEntries(all.flatMap(([key, ingress]) => (ingress ? [[`quorum:${key}.ingress`, ingress]] : [])));
+}
+
+/** The hostnames whose certificates come from the stack's own issuer. */
+export function acmeHostnames(stack: IngressSources & Pick<StackKeys, "ingress">): string[] {
+  const { acme } = stack.ingress;
+  const ingresses = Object.values(stackIngresses(stack)).filter(
+    ({ tls }) => acme !== undefined && tls?.issuer === acme.issuer,
+  );
+  return [...new Set(ingresses.flatMap(hostnamesOf))];
 }
 
 /** The keys that name an issuer of cert-manager. */
