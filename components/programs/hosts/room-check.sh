@@ -1,4 +1,4 @@
-# shellcheck shell=dash disable=SC2043,SC2050
+# shellcheck shell=dash disable=SC2043,SC2050,SC2170
 ## Changes nothing. A program that listens only on loopback does not compete for the ingress controller's addresses.
 problems=
 problem() { if [ @refuses@ = true ]; then problems="${problems:+$problems. }$1"; else echo "warning: $1" >&2; fi; }

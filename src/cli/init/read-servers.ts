@@ -6,9 +6,9 @@ import { newestEdition } from "../../config/schema/editions.ts";
 import { type HostAddress, Ssh, SshLoginError } from "../../engine/hosts/ssh.ts";
 import { readProjectFile } from "../../engine/stack-file/entry-point.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
-import { type ClusterChoice, serverMonitoring } from "../../import/stack/cluster-choice.ts";
+import { type ClusterChoice, withCluster } from "../../import/stack/cluster-choice.ts";
 import { parseDomains } from "../../import/stack/domains.ts";
-import { type Server, serverIngress, serversSection } from "../../import/stack/servers.ts";
+import { type Server, serversSection } from "../../import/stack/servers.ts";
 import { planControlPlane } from "../../plan/control-plane/index.ts";
 import { oneProblem, type Problem, refuse } from "../../plan/util/index.ts";
 import { inTemporaryDirectory } from "../../system/files.ts";
@@ -53,17 +53,13 @@ export async function readServers(
   refuse(`stack ${stack}`, found.filter((result) => Array.isArray(result)).flat());
   const servers = found.flatMap((result) => (Array.isArray(result) ? [] : [result]));
   const section = serversSection(`${String(readProjectFile(workspace).name)}-${stack}`, servers);
-  const config = parseConfig({
-    edition: newestEdition,
-    controlPlane: section,
-    ingress: serverIngress,
-    monitoring: serverMonitoring,
-  });
+  const platforms = [...new Set(servers.map(({ architecture }) => `linux/${architecture}`))];
+  const choice = { context: "", controlPlane: section, registry, hasRegistry: true, platforms, domains };
+  const config = parseConfig({ edition: newestEdition, ...withCluster({}, choice) });
   const { controlPlane } = config;
   if (controlPlane.mode === "kubeadm")
     await refuseUnfitHosts({ workspace, controlPlane, log }, planControlPlane(controlPlane), hostNeeds(config));
-  const platforms = [...new Set(servers.map(({ architecture }) => `linux/${architecture}`))];
-  return { context: "", controlPlane: section, registry, hasRegistry: true, platforms, domains };
+  return choice;
 }
 
 async function readServer(ssh: Ssh, typed: string, login: HostAddress): Promise<Server | Problem[]> {

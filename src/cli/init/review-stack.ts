@@ -5,7 +5,7 @@ import type { Config } from "../../config/parse.ts";
 import { evaluateRender } from "../../engine/session/enforce-policy.ts";
 import { Stack } from "../../engine/stack-file/load-stack.ts";
 import { stackText } from "../../import/stack/stack-file-text.ts";
-import { hostnamesOf, hostPortAddresses, stackIngresses } from "../../plan/ingress/index.ts";
+import { acmeHostnames, hostPortAddresses } from "../../plan/ingress/index.ts";
 import { isPrivateAddress } from "../../plan/util/index.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { capacityOf, reportCapacity } from "../control-plane/check-capacity.ts";
@@ -38,7 +38,7 @@ export async function reviewStack(name: string, file: string, log: Log): Promise
 
 function nextSteps(stack: string, config: Config): string[] {
   const addresses = hostPortAddresses(config) ?? [];
-  const hostnames = Object.values(stackIngresses(config)).flatMap(hostnamesOf);
+  const hostnames = acmeHostnames(config);
   return [
     ...hostnames.flatMap((name) => addresses.map((address) => `create the DNS record: ${name} A ${address}`)),
     ...(hostnames.length === 0 ? [] : addresses.filter(isPrivateAddress)).map(
@@ -47,7 +47,7 @@ function nextSteps(stack: string, config: Config): string[] {
     ),
     `to deploy it: npx quorum up --stack ${stack}`,
     "the next two steps, in docs/guides/rented-servers.md:",
-    "  1. backups: the data of a lost server is lost too; add quorum:backup",
+    "  1. backups: the data of a lost server is lost too; add quorum:backup and quorum:controlPlane.etcd.backup",
     "  2. a receiver: no one is notified of alerts yet; replace unattended with receivers in quorum:monitoring.alertmanager",
   ];
 }

@@ -33,11 +33,10 @@ export interface ClusterChoice {
   readonly apart?: string | undefined;
 }
 
+type PlacedSections = Readonly<Record<string, unknown>> & { readonly images?: object };
+
 /** Adds the cluster. In one that exists, the stack creates nothing outside its own namespaces, as it may be shared. */
-export function withCluster(
-  sections: Readonly<Record<string, unknown>>,
-  choice: ClusterChoice,
-): Readonly<Record<string, unknown>> {
+export function withCluster(sections: Readonly<Record<string, unknown>>, choice: ClusterChoice): PlacedSections {
   if (isOnServers(choice)) return withServers(sections, choice);
   const { context, kubeconfig, mirror, isLocal = false, apart } = choice;
   const { images, ...others } =
@@ -65,15 +64,21 @@ export function withCluster(
 function withServers(
   sections: Readonly<Record<string, unknown>>,
   { controlPlane, registry }: ClusterChoice,
-): Record<string, unknown> {
+): PlacedSections {
   const { images, ...others } = withOwnDisk(sections);
   const section = { ...withoutEmptyFields({ registry }), ...mapOf(images) };
+  const servers = Object.keys(mapOf(mapOf(controlPlane)["hosts"])).length;
   return {
     controlPlane,
     ingress: serverIngress,
     ...(Object.keys(section).length > 0 && { images: section }),
     ...others,
-    monitoring: { ...serverMonitoring, ...("builds" in section && ownPage) },
+    // The default volume of Prometheus has room for the metrics of three servers.
+    monitoring: {
+      ...(servers > 3 && { prometheus: { storageGiB: 3 * servers } }),
+      ...serverMonitoring,
+      ...("builds" in section && ownPage),
+    },
   };
 }
 
@@ -104,8 +109,7 @@ const ownMonitoring = {
 };
 
 /** Metrics, logs and alerts for a small server. */
-export const serverMonitoring = {
-  prometheus: { storageGiB: 5 },
+const serverMonitoring = {
   alertmanager: { unattended: true },
   loki: { enabled: false },
   victoriaLogs: { enabled: true, storageGiB: 5 },

@@ -36,7 +36,7 @@ function smallHost(_: string, script: string): Response | undefined {
   if (!script.includes('echo "size ')) return undefined;
   const meminfo = join(temporaryDirectory(), "meminfo");
   writeFileSync(meminfo, "MemTotal:        4194304 kB\n");
-  const programs = "nproc() { echo 2; }; df() { echo /dev/sda1 83886080; }";
+  const programs = "ip() { :; }; nproc() { echo 2; }; df() { echo /dev/sda1 83886080; }";
   const input = script.replace("/proc/meminfo", meminfo).replace('echo "size ', `${programs}; $&`);
   return { code: 0, text: spawnSync("sh", { input, encoding: "utf8" }).stdout };
 }

@@ -4,7 +4,7 @@ import { afterAll, expect, test } from "vitest";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeSsh } from "../../support/served-programs.ts";
+import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
 import type { Response } from "../../support/stored-cluster.ts";
 import { temporaryWorkspace } from "../../support/temporary-files.ts";
 
@@ -12,9 +12,18 @@ const runInClone = installedCopy();
 const registry = await FakeRegistry.start();
 afterAll(() => registry.stop());
 
-const app = {
-  "node_modules/quorum/package.json": "{}",
+// This server is no proxy, so no public registry is asked.
+const offline = { HTTPS_PROXY: `http://${registry.host}`, https_proxy: `http://${registry.host}` };
+/** A project that has a stack dev already. Its package leads to the copy whose command runs. */
+const project = {
+  "node_modules/quorum/package.json": '{ "exports": { "./stack": "./stack.mjs" } }',
+  "node_modules/quorum/stack.mjs":
+    'export const { deploy } = await import(process.argv[1] + "/../../program/deploy.ts");',
+  "quorum.mjs": 'import { deploy } from "quorum/stack";\nexport default await deploy();',
+  "Pulumi.yaml": "name: shop\nruntime: nodejs\nmain: quorum.mjs\nconfig: { quorum:owner: shop-1 }\n",
   "Pulumi.dev.yaml": {},
+};
+const app = {
   Dockerfile: 'FROM node:24\nUSER 1000\nCMD ["node", "web.js"]\n',
   "compose.yaml": `services:
   web: { build: ., ports: ["8080:3000"], environment: { PGHOST: db } }
@@ -28,7 +37,7 @@ const description = (size = "2 4007000 41100000"): Response => ({
   text: `quorum-operation\nsize ${size}\nmachine x86_64\naddress 203.0.113.11\nkey ssh-ed25519 AAAAC3NzaC1lZDI1NTE5\n`,
 });
 
-async function create(described: Response) {
+async function create(described: Response, files: Record<string, string | Record<string, unknown>> = app) {
   const scripts = await fakeSsh((_, script) => {
     if (script === "") return { code: 0, text: "user debian\nhostname 203.0.113.11\nport 22\n" };
     return script.includes("uname -m") ? described : undefined;
@@ -40,9 +49,11 @@ async function create(described: Response) {
   });
   fakeProgram("go", `echo '${JSON.stringify({ Dir: module })}'`);
   fakeProgram("docker", "exit 1");
-  // This server is no proxy, so no public registry is asked.
-  const offline = { HTTPS_PROXY: `http://${registry.host}`, https_proxy: `http://${registry.host}` };
-  const run = await runInClone("new prod --from . --host debian@203.0.113.11 --domain shop.example.com", app, offline);
+  const run = await runInClone(
+    "init prod --host debian@203.0.113.11 --domain shop.example.com",
+    { ...project, ...files },
+    offline,
+  );
   return { ...run, scripts, file: join(run.root, "Pulumi.prod.yaml") };
 }
 
@@ -103,19 +114,28 @@ test("a Compose app and one server become a stack file", async () => {
           secrets: { env: { POSTGRES_PASSWORD: { secure: unset } } }
           volumes: { data: { mountPath: /var/lib/postgresql, storageGiB: 10 } }
       quorum:monitoring:
-        prometheus: { storageGiB: 5 }
         alertmanager: { unattended: true }
         loki: { enabled: false }
         victoriaLogs: { enabled: true, storageGiB: 5 }
         zipkin: { enabled: false }
         grafana: { enabled: false }
         dashboards: { enabled: true }
-      quorum:policy: { exceptions: [{ rule: backups, object: "*", reason: backups are not set up yet }] }
+      quorum:policy:
+        exceptions:
+          - { rule: backups, object: "*", reason: backups are not set up yet }
+          - { rule: pinned-images, object: Deployment apps/db, reason: the app was imported like this }
     "
   `);
   expect(text).toMatch(/^create the DNS record: shop.example.com A 203.0.113.11\n[^]*1\. backups.*\n.*2\. a receiver/m);
   expect(scripts.at(-1)).toContain("for port in 80 443");
+  expect(text).not.toContain("is not checked");
   expect(code, text).toBe(0);
+  const policy = await runInClone(
+    "policy --stack prod",
+    { ...app, ".dockerignore": ".quorum\n", "Pulumi.prod.yaml": readFileSync(file, "utf8") },
+    offline,
+  );
+  expect(policy.code, policy.text).toBe(0);
 });
 
 test.each<[string, Response, string]>([
@@ -130,4 +150,57 @@ test.each<[string, Response, string]>([
   const { code, text, file } = await create(response);
   expect(text).toContain(message);
   expect([code, existsSync(file)]).toEqual([1, false]);
+});
+
+test("the file deploys before its DNS record exists, and a colleague works from new clones", async () => {
+  const { cluster } = await fakeKubectl();
+  const image = `${registry.host}/shop:1@${registry.image("shop", "1", ["shop"])}`;
+  const compose = `services: { web: { image: "${image}", user: "1000", ports: ["80:3000"], environment: { API_TOKEN: "\${TOKEN}" } } }`;
+  const { file, root, text } = await create(description("4 8100000 82000000"), {
+    "compose.yaml": compose,
+    ".env": "TOKEN=only-the-owner-has-this\n",
+  });
+  const resolver = `const { prototype } = require("dns/promises").Resolver;
+prototype.resolve4 = async () => [process.env.RECORD];
+prototype.resolve6 = async () => [];`;
+  const committed = { "Pulumi.prod.yaml": readFileSync(file, "utf8"), "dns.cjs": resolver };
+  const run = (line: string, RECORD = "203.0.113.11", own = {}) =>
+    runInClone(line, { ...committed, ...own }, { ...offline, RECORD, NODE_OPTIONS: "--require ./dns.cjs" });
+  const holds = () => cluster.objects.filter(({ metadata }) => metadata.name === "quorum-acme-hold");
+  const stored = cluster.kubectl.bind(cluster);
+  let holdsAtIngress: number | undefined;
+  cluster.kubectl = (args, input) => {
+    if (args.includes("apply") && !args.includes("--dry-run=server") && input.includes('"kind":"Ingress"'))
+      holdsAtIngress ??= holds().length;
+    const response = stored(args, input);
+    const status = { conditions: [{ type: "Available", status: "True" }] };
+    if (input.includes("APIService"))
+      cluster.put(...cluster.objects.filter(({ kind }) => kind === "APIService").map((item) => ({ ...item, status })));
+    return response;
+  };
+
+  const secrets = ".quorum/secrets.prod.yaml";
+  const first = await run("up --timeout 5", "198.51.100.7", { [secrets]: readFileSync(join(root, secrets), "utf8") });
+  expect(first.code, text + first.text).toBe(0);
+  expect(first.text).toContain("points to 198.51.100.7; set the DNS record: shop.example.com A 203.0.113.11");
+  expect(holdsAtIngress).toBe(2);
+
+  const status = await run("status");
+  expect(existsSync(join(status.root, ".quorum/prod.kubeconfig")), status.text).toBe(true);
+  expect(status.text).toContain("release 1");
+  const conditions = [{ type: "Ready", status: "True" }];
+  cluster.put({
+    kind: "Certificate",
+    metadata: { name: "web" },
+    spec: { dnsNames: ["shop.example.com"] },
+    status: { conditions },
+  });
+  const scripts = await fakeSsh();
+  const second = await run("up --timeout 5");
+  expect(second.code, second.text).toBe(0);
+  expect(holds()).toEqual([]);
+  expect(scripts.filter((script) => script.includes("quorum-reached"))).toHaveLength(1);
+
+  await fakeSsh(() => ({ code: 255, text: "Permission denied (publickey).\n" }));
+  expect((await run("logs web")).text).toMatch(/cannot be read from its hosts: .*Permission denied.*ssh-add/);
 });
