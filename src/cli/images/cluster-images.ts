@@ -13,11 +13,11 @@ import { count, stringsIn } from "../../plan/util/index.ts";
 import { describeFailure, Interrupted } from "../../system/errors.ts";
 import { takeLock } from "../../system/lock.ts";
 import { leaseOfStack } from "../backup/stopped-workload.ts";
-import { fetchKubeconfig } from "../control-plane/fetch-kubeconfig.ts";
 import { openStackCluster } from "../open-cluster.ts";
-import { engineOf, lacksKubeconfig, openSession } from "../open-engine.ts";
+import { openSession } from "../open-engine.ts";
 import { readReleases } from "../releases/release-store.ts";
 import type { Run } from "../run.ts";
+import { reachCluster } from "../secrets/stack-store.ts";
 import type { StackImage } from "../supply-chain/stack-images.ts";
 import { mirrorImages } from "./mirror-images.ts";
 
@@ -27,14 +27,11 @@ import { mirrorImages } from "./mirror-images.ts";
 
 /** Builds the images for hosts that are not a cluster yet, so that a failed build leaves them untouched. */
 export async function buildBeforeHosts(run: Run): Promise<void> {
-  const { images, controlPlane } = run.stack.config({ secrets: "available" });
-  if (controlPlane.mode !== "kubeadm" || !lacksKubeconfig(run)) return;
   // A new clone finds the images of its files in the cluster.
-  if ((await engineOf(run)).engine === "direct") await fetchKubeconfig(controlPlane, run.stack.name);
-  if (!lacksKubeconfig(run)) return;
+  if (await reachCluster(run)) return;
   const ignore = (): void => undefined;
   // A build may get its base image from there.
-  if (images.mirror !== undefined) await mirrorImages(run);
+  if (run.stack.config().images.mirror !== undefined) await mirrorImages(run);
   using _lock = takeLock(workspace, run.stack.name);
   const session = await openSession(run, "available");
   const builder = imageProvider(session, false, { defersPush: true });
