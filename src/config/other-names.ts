@@ -49,6 +49,12 @@ const keys: readonly Row[] = [
   ],
   [`${version}\\.volumes\\.[^.]+`, "storage|size", as("storageGiB", toSize)],
   [`${version}\\.volumes\\.[^.]+`, "persistentVolumeReclaimPolicy", as("retain", () => "true")],
+  [
+    `(${version}\\.volumes\\.[^.]+|storage|backup\\.drill|controlPlane\\..*\\.claim)`,
+    "storageClass(Name)?",
+    as("className"),
+  ],
+  [part, "storageClass(Name)?", { advice: (value) => `set quorum:storage.className: ${value}` }],
   [`${version}\\.resources`, "cpu", as("requests", (value) => `{ cpu: ${value} }, or limits`)],
   [`${version}\\.resources`, "memory", as("requests", (value) => `{ memory: ${toSize(value)} }, or limits`)],
   [`${app}\\.strategy`, "rollingUpdate", always("set maxSurge and maxUnavailable with quorum:patches")],

@@ -185,6 +185,10 @@ describe("a key from Kubernetes, Helm or another tool gets a hint with the right
       { imagePullSecrets: [] },
       "imagePullSecrets is not a known key; write quorum:images.pull, or pod: { imagePullSecrets: … } for a Secret that exists",
     ],
+    [
+      volume({ storageGiB: 1, storageClass: "fast" }),
+      "volumes.data.storageClass is not a known key; write className: fast",
+    ],
     [volume({ storage: "10GB" }), "volumes.data.storage is not a known key; write storageGiB: 10Gi"],
     [
       { resources: { memory: "512MB" } },
