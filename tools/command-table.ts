@@ -4,18 +4,15 @@ import { type Command, commands } from "../src/cli/command-table.ts";
 export const maintainerCommands = {
   test: {
     group: "maintainers",
-    summary: "run the unit tests, or another suite",
-    words: [
-      "[unit|integration|cluster|e2e|all|soak] [FILE… and whatever else vitest takes]",
-      "soak [--restart|--list] [FILE…]",
-    ],
+    summary: "run the unit tests, or another suite; takes vitest's options, and soak also --restart or --list",
+    arguments: ["[unit|integration|cluster|e2e|all|soak]", "[FILE…]"],
     options: [],
     load: async () => (await import("./run-tests.ts")).main,
   },
   bench: {
     group: "maintainers",
     summary: "run the benchmarks",
-    words: [
+    arguments: [
       "[render|delivery|cluster|control-plane|host-loss|etcd|database|mesh|monitoring|idle|nodes|start|dev|status|library|package|import|pulumi]",
     ],
     options: ["rounds", "most", "cold", "published"],
@@ -24,7 +21,7 @@ export const maintainerCommands = {
   check: {
     group: "maintainers",
     summary: "run the pull request checks",
-    words: ["[STEP…]", "versions"],
+    arguments: ["[versions|STEP…]"],
     options: ["list"],
     load: async () => (await import("./commands/check.ts")).check,
   },
@@ -50,6 +47,7 @@ export const maintainerCommands = {
     group: "maintainers",
     summary: "raise the version, commit it, and tag and pack the package, with notes from the commits",
     options: ["show", "name"],
+    meanings: { show: { help: "only print the version and the notes" } },
     load: async () => (await import("./commands/build.ts")).release,
   },
   screenshots: {

@@ -2,7 +2,8 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import type { Command } from "./command-table.ts";
 import { describeFailure, exitCodeOf } from "../system/errors.ts";
-import { helpOf, commandList, commandLineOf, overview } from "./options/help.ts";
+import { commandLineOf, fullOverview, helpOf, overview } from "./options/help.ts";
+import { positionalsOf, usagesOf } from "./options/usages.ts";
 import { refuseConsumedByNpm } from "./options/consumed-by-npm.ts";
 import { packageRoot } from "../system/paths.ts";
 import { paint } from "../system/terminal.ts";
@@ -13,28 +14,42 @@ type Commands = Readonly<Record<string, Command>>;
 
 async function dispatch(commands: Commands, [name, ...argv]: string[]): Promise<number> {
   const isHelp = name !== undefined && ["--help", "-h", "help"].includes(name);
-  if (isHelp && argv[0] !== undefined) return dispatch(commands, [...argv, "--help"]);
-  if (isHelp) return print(overview(commands));
-  if (name === "--version" || name === "-v") return print(version());
-  if (name === undefined) throw new Error(`no command; the commands are:\n${commandList(commands)}`);
-  const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
-  if (command === undefined) {
-    const { didYouMean } = await import("../plan/util/index.ts");
-    const suggestion = didYouMean(name, Object.keys(commands));
-    const fix =
-      suggestion === undefined
-        ? `there are:\n${commandList(commands)}`
-        : `did you mean ${commandLineOf(suggestion, "")}?`;
-    throw new Error(`"${name}" is not a command; ${fix}`);
+  if (isHelp) {
+    const topic = argv.filter((word) => !["--all", "-a", "--help", "-h"].includes(word));
+    if (topic.length > 0) return dispatch(commands, [...topic, "--help"]);
+    return print(argv.includes("--all") || argv.includes("-a") ? fullOverview(commands) : overview(commands));
   }
+  if (name === "--version" || name === "-v") return print(version());
+  if (name === undefined) throw new Error(`no command\n${overview(commands)}`);
+  const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
+  if (command === undefined) throw new Error(`"${name}" is not a command; ${await suggestCommand(commands, name)}`);
   // What follows `--` is a command for a container.
   const own =
-    argv.includes("--") && command.words?.some((word) => word.includes("--"))
+    argv.includes("--") && command.arguments?.some((word) => word.includes("--"))
       ? argv.slice(0, argv.indexOf("--"))
       : argv;
-  if (own.includes("--help") || own.includes("-h")) return print(helpOf(name, command, own[0]));
-  refuseConsumedByNpm(name, command, argv);
+  if (own.includes("--help") || own.includes("-h")) return print(helpOf(name, command, positionalsOf(own)));
+  refuseConsumedByNpm(name, { options: [...new Set(usagesOf(name, command).flatMap(({ options }) => options))] }, argv);
   return (await command.load())(argv);
+}
+
+/** The fix for an unknown command, which may be another tool's word, a subcommand without its command, or a typo. */
+async function suggestCommand(commands: Commands, word: string): Promise<string> {
+  const { didYouMean, list } = await import("../plan/util/index.ts");
+  const known = Object.entries(commands).flatMap(([name, { group, suggestFor = [], subcommands = {} }]) =>
+    group === undefined
+      ? []
+      : [
+          ...[name, ...suggestFor].map((key) => ({ key, line: commandLineOf(name, "") })),
+          ...(Object.hasOwn(subcommands, word) ? [{ key: word, line: commandLineOf(name, word) }] : []),
+        ],
+  );
+  const nearest = didYouMean(
+    word,
+    known.map(({ key }) => key),
+  );
+  const lines = known.flatMap(({ key, line }) => (key === nearest ? line : []));
+  return lines.length === 0 ? "npx quorum help --all lists them" : `did you mean ${list(lines, "or")}?`;
 }
 
 function version(): string {

@@ -14,7 +14,8 @@ describe("the command line", () => {
   const run = (...args: string[]) => runWith({}, ...args);
 
   test.each([
-    [["--help"], /^Every day:\n(.*\n)* {2}up +deploy a stack$/m],
+    [["--help"], /^All commands: npx quorum help --all$/m],
+    [["help", "--all"], /^Every day:\n(.*\n)* {2}up +deploy a stack$/m],
     [["--version"], /^\d+\.\d+\.\d+\n$/],
     [["up", "-h"], /^deploy a stack\n\n {2}npx quorum up \[OPTIONS\]\n\n {2}-s, --stack NAME /],
     [["backup", "restore", "--help"], /--overwrite /],
@@ -43,8 +44,10 @@ describe("the command line", () => {
   });
 
   test.each([
-    [[], 1, /^quorum: no command; the commands are:\nEvery day:\n/],
-    [["deploy"], 1, /^quorum: "deploy" is not a command; there are:/],
+    [[], 1, /^quorum: no command\nUsage: /],
+    [["deploy"], 1, /^quorum: "deploy" is not a command; did you mean npx quorum up\?\n$/],
+    [["destroy"], 1, /; did you mean npx quorum down\?\n$/],
+    [["restore"], 1, /; did you mean npx quorum backup restore\?\n$/],
     [["rendr"], 1, /^quorum: "rendr" is not a command; did you mean npx quorum render\?\n$/],
     [
       ["plan", "--stack", "prdo"],
@@ -70,11 +73,11 @@ describe("the command line", () => {
       1,
       /^quorum: the upgrade has 1 problem:\n {2}VERSION is "1\.38", but it must be a full version; set it, for example to 1\.37\.2\n$/,
     ],
-    [["control-plane", "replace"], 1, /^quorum: usage: npx quorum control-plane replace HOST\n$/],
+    [["control-plane", "replace"], 1, /^quorum: an argument is missing; usage: control-plane replace HOST\n$/],
     [
       ["control-plane", "explode"],
       1,
-      /^quorum: "explode" is not an operation of control-plane; the operations are endpoint, renew, replace HOST, resize .*, recover .*, upgrade VERSION\n$/,
+      /^quorum: "explode" is not a subcommand of control-plane; use resize, restart, endpoint, renew, replace, recover or upgrade\n$/,
     ],
   ])("%j fails with one message", (args, code, message) => {
     const ended = run(...args);

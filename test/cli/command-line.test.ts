@@ -1,19 +1,24 @@
-import { describe, expect, test } from "vitest";
+import { existsSync } from "node:fs";
+import { describe, expect, test, vi } from "vitest";
 import { allCommands as commands } from "../../tools/command-table.ts";
 import { describeFailure, ExitError, exitCodeOf, Interrupted } from "../../src/system/errors.ts";
 import type { Command } from "../../src/cli/command-table.ts";
-import { helpOf } from "../../src/cli/options/help.ts";
+import { fullOverview, helpOf, overview } from "../../src/cli/options/help.ts";
 import { refuseConsumedByNpm } from "../../src/cli/options/consumed-by-npm.ts";
-import type { OptionName } from "../../src/cli/options/option-table.ts";
 import { readOptions, readWords } from "../../src/cli/options/options.ts";
-import { readVerb } from "../../src/cli/options/verbs.ts";
+import { synopsisOf, usagesOf } from "../../src/cli/options/usages.ts";
 import { failureOf } from "../support/failure.ts";
 
-const all: OptionName[] = ["stack", "config-file", "context", "engine", "out", "json", "timeout"];
+/** Parses a command line, and returns its warnings too. */
+function parse(line: string) {
+  using write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  const [name = "", ...argv] = line.split(" ");
+  return { ...readWords(name, argv), warnings: write.mock.calls.map(([text]) => String(text)).join("") };
+}
 
 describe("options", () => {
   test("are parsed, with their defaults", () => {
-    expect(readOptions("up", [], all)).toEqual({
+    expect(readOptions("up", [])).toEqual({
       stack: "dev",
       configFile: undefined,
       context: undefined,
@@ -30,7 +35,7 @@ describe("options", () => {
       hasTimeout: false,
       timeoutSeconds: 300,
     });
-    expect(readOptions("up", ["--stack", "prod", "--engine=cli", "--json", "--timeout", "7"], all)).toMatchObject({
+    expect(readOptions("up", ["--stack", "prod", "--engine=cli", "--json", "--timeout", "7"])).toMatchObject({
       stack: "prod",
       engine: "cli",
       json: true,
@@ -45,69 +50,89 @@ describe("options", () => {
     ["../dev", "../dev"],
     ["a/b/c/dev", "a/b/c/dev"],
   ])("--stack %s is the stack %s", (given, stack) =>
-    expect(readOptions("up", ["--stack", given], all)).toMatchObject({
+    expect(readOptions("up", ["--stack", given])).toMatchObject({
       stack,
       ...(given.includes("/") && { fullStack: given }),
     }),
   );
 
-  test.each<[string[], OptionName[], RegExp]>([
-    [["--stak", "x"], ["stack"], /^--stak is not an option; did you mean --stack\?$/],
-    [["--colour"], ["stack"], /^--colour is not an option; up takes --stack$/],
-    [["--json"], ["stack"], /^--json is not an option of up; up takes --stack$/],
-    [["prod"], ["stack"], /^"prod" is not an option; up takes --stack$/],
-    [["--stack"], ["stack"], /--stack.*argument missing; up takes --stack$/],
-    [["--stack", ""], all, /--stack is empty/],
-    [["--engine", "docker"], all, /--engine is "docker", but it must be direct or cli/],
-    [["--timeout", "soon"], all, /--timeout is "soon", but it must be a number of seconds/],
-    [["--timeout", "0"], all, /--timeout is "0"/],
-    [["--target", "web"], ["target"], /^--target is "web", but it must be KIND\/NAME .*such as Deployment\/web/],
-    [["-t", "Job/a", "-t", ""], ["target"], /^--target is empty/],
-  ])("%j is rejected", async (argv, allowed, message) => {
-    expect(await failureOf(() => readOptions("up", argv, allowed))).toMatch(message);
+  test.each<[string[], RegExp]>([
+    [["--stak", "x"], /^--stak is not an option; did you mean --stack\?$/],
+    [["--colour"], /^--colour is not an option; up takes --stack, /],
+    [["--show"], /^--show is not an option of up; up takes --stack, /],
+    [["prod"], /^"prod" is not expected; to choose that stack, use --stack prod$/],
+    [["--stack"], /--stack.*argument missing; up takes --stack, /],
+    [["--stack", ""], /--stack is empty/],
+    [["--engine", "docker"], /--engine is "docker", but it must be direct or cli/],
+    [["--timeout", "soon"], /--timeout is "soon", but it must be a number of seconds/],
+    [["--timeout", "0"], /--timeout is "0"/],
+    [["--target", "web"], /^--target is "web", but it must be KIND\/NAME .*such as Deployment\/web/],
+    [["-t", "Job/a", "-t", ""], /^--target is empty/],
+  ])("%j is rejected", async (argv, message) => {
+    expect(await failureOf(() => readOptions("up", argv))).toMatch(message);
   });
 });
 
 describe("positional arguments", () => {
   test("can appear anywhere among the options", () => {
-    const { words, options } = readWords("backup", ["-s", "prod", "restore", "--yes", "shop/data"]);
-    expect(words).toEqual(["restore", "shop/data"]);
-    expect(options).toMatchObject({ stack: "prod", yes: true });
-    expect(readVerb("job", ["--stack=prod", "run", "report"])).toMatchObject({ verb: "run", target: "report" });
+    expect(parse("backup -s prod restore --yes shop/data")).toMatchObject({
+      subcommand: "restore",
+      words: ["shop/data"],
+      options: { stack: "prod", yes: true },
+      warnings: "",
+    });
+    expect(parse("backup run --stack list etcd")).toMatchObject({ subcommand: "run etcd", words: [] });
+    expect(parse("exec web -- ls --dry-run").words).toEqual(["web", "ls", "--dry-run"]);
   });
 
   test.each([
-    [[], "the operation is missing; job list or job run NAME"],
-    [["start"], '"start" is not an operation of job; job list or job run NAME'],
-    [["rnu"], '"rnu" is not an operation of job; did you mean job run?'],
-    [["run"], "job run needs a NAME; job list or job run NAME"],
-    [["list", "report"], '"report" is not expected; job list or job run NAME'],
-    [["run", "a", "b"], '"b" is not expected; job list or job run NAME'],
-  ])("%j is rejected", async (argv, message) => {
-    expect(await failureOf(() => readVerb("job", argv))).toBe(message);
-  });
-
-  test.each([
-    ["local remove mesh --stack none", '"mesh" is not expected; to choose that stack, use --stack mesh'],
-    ["local status all", '"all" is not expected; local start, '],
-    ["local remove --stack none --json", "--json is not an option of local remove; "],
-    ["backup keygen k.key --to vault", "--to is not an option of backup keygen; "],
-    ["backup keygen", "backup keygen needs a FILE; backup keygen FILE"],
-    ["backup open a.age b.age", '"b.age" is not expected; backup open ARCHIVE'],
-    ["backup run etcd --replace", "--replace is not an option of backup run etcd; "],
-    ["backup list etcd --from prod", "--from is not an option of backup list etcd; "],
-    ["backup fetch etcd --key k.key", "--key is not an option of backup fetch etcd; "],
-    ["backup fetch db/data", 'backup fetch does not take "db/data"; backup fetch etcd [ARCHIVE]'],
-    ["backup drill db/data --snapshot 12ab", "--snapshot is not an option of backup drill; "],
+    ["job", "job needs a subcommand: list or run"],
+    ["job start", '"start" is not a subcommand of job; use list or run'],
+    ["job rnu", '"rnu" is not a subcommand of job; did you mean job run?'],
+    ["job run", "an argument is missing; usage: job run NAME"],
+    ["job run a b", '"b" is not expected; usage: job run NAME'],
+    ["handover helm", 'handover does not take "helm"; use argocd, flux, kubectl or quorum'],
+    ["backup fetch db/data", 'backup fetch does not take "db/data"; use etcd'],
     ["backup restore  --yes", "an argument is empty; "],
-    ["ephemeral prune pr-12", '"pr-12" is not expected; '],
-    ["secret list --secret-only", "--secret-only is not an option of secret list; "],
-    ["ui password --duration 1h", "--duration is not an option of ui password; "],
     ["supply-chain verify --key k.pem", "--key is not an option of supply-chain verify; "],
-  ])("%s is rejected, as a part of it would be ignored", async (line, message) => {
-    const [name = "", ...argv] = line.split(" ");
-    const handler = await commands[name]?.load();
-    expect(await failureOf(() => handler?.(argv))).toContain(message);
+    ["control-plane restart --member a", "--member is not an option of control-plane restart; "],
+    ["up --dry-run=server", "--dry-run is not an option; did you mean npx quorum preview?"],
+    ["control-plane --dry-run replace a", "did you mean --show?"],
+    ["backup restore all --yes --dry-run", "without --yes, the command only shows its steps"],
+    ["down --dry-run", "down has no dry run"],
+  ])("%s is rejected", (line, message) => expect(() => parse(line)).toThrow(message));
+
+  test.each([
+    ["local remove mesh", '"mesh" is not expected; to choose that stack, use --stack mesh'],
+    ["local reset mesh", '"mesh" is not expected; '],
+    ["ephemeral prune pr-12", '"pr-12" is not expected; '],
+    ["backup restore db/data --overwrite --to copy", "--to is not an option of backup restore; "],
+    ["backup keygen k.key --to vault", "--to is not an option of backup keygen; "],
+    ["backup keygen k.key --key vault/k.key", "--key is not an option of backup keygen; "],
+  ])("%s is rejected, as it would delete data or misplace a key", (line, message) =>
+    expect(() => parse(line)).toThrow(message),
+  );
+
+  test.each([
+    ["local status", "all"],
+    ["local start", "mesh"],
+    ["local remove", "--json"],
+    ["backup keygen k.key", "--stack=prod"],
+    ["backup run etcd", "--replace"],
+    ["backup list etcd", "--from=prod"],
+    ["backup fetch etcd", "--key=k.key"],
+    ["backup drill db/data", "--snapshot=12ab"],
+    ["ephemeral list", "-y"],
+    ["secret list", "--secret-only"],
+    ["ui password", "--duration=1h"],
+  ])("%s still ignores %s, with a warning", (line, ignored) => {
+    const warnings: unknown = expect.stringMatching(`^warning: .* ignores "?${ignored.replace(/=.*/, "")}"?; .*\n$`);
+    expect(parse(`${line} ${ignored}`)).toEqual({ ...parse(line), warnings });
+  });
+
+  test("--from is a path only where its declaration says so", () => {
+    expect(parse("backup drill etcd --from ~/a").options.from).not.toContain("~");
+    expect(parse("backup list db/data --from ~/a").options.from).toBe("~/a");
   });
 
   test("a typographic dash instead of two hyphens is reported", async () => {
@@ -134,19 +159,33 @@ describe("failures", () => {
   });
 });
 
-describe("the help of a command", () => {
-  test.each(Object.entries(commands))("%s has a line for each usage and each option", (name, command) => {
-    const lines = helpOf(name, command).split("\n");
-    for (const option of command.options)
-      expect(
-        lines.filter((line) => new RegExp(`^ {2}(-\\w,| {3}) --${option}( \\S+)? {2,}\\S`).test(line)),
-      ).toHaveLength(1);
-    for (const word of command.words ?? []) expect(lines.join("\n")).toContain(` ${word}`);
-  });
+const tooWide = (text: string) => text.split("\n").filter((line) => line.length > 80);
+
+test("--help fits one screen, and names a manual that exists", () => {
+  const help = overview(commands);
+  expect(help.split("\n").length).toBeLessThan(24);
+  expect(tooWide(help)).toEqual([]);
+  expect(existsSync(/docs\/: (.*)/.exec(help)?.[1] ?? "")).toBe(true);
 });
 
-test("the help of a verb has only its usages and options", () => {
-  const help = helpOf("backup", commands["backup"] as Command, "open");
+test("help --all lists every command but those that only Pulumi runs", () => {
+  const help = fullOverview(commands);
+  expect(Object.keys(commands).filter((name) => !help.includes(`\n  ${name} `))).toEqual(["build-image", "supervise"]);
+  expect(tooWide(help)).toEqual([]);
+});
+
+test.each(Object.entries(commands))("the help of %s has each subcommand and each option", (name, command) => {
+  for (const usage of usagesOf(name, command)) {
+    const help = helpOf(name, command, usage.subcommand.split(" "));
+    expect(help.match(/(?<=^ {2}(-\w,| {3}) --)\S+(?=( \S+)? {2,}\S)/gm)).toEqual([...usage.options, "help"]);
+    expect(help.replaceAll("\n", " ")).toContain(usage.summary);
+    expect(helpOf(name, command).replace(" [OPTIONS]", "")).toContain(synopsisOf(usage).slice(name.length));
+    if (command.group !== "maintainers") expect(tooWide(help)).toEqual([]);
+  }
+});
+
+test("the help of a subcommand has only its usage and options", () => {
+  const help = helpOf("backup", commands["backup"] as Command, ["open"]);
   expect(help.match(/npx quorum .*/g)).toEqual(["npx quorum backup open ARCHIVE [OPTIONS]"]);
   expect(help).toContain("--to DIR");
   expect(help).not.toContain("--overwrite");
@@ -167,6 +206,12 @@ describe("options that npm consumes", () => {
     ],
   ])("%j is rejected", async (env, argv, message) => {
     expect(await failureOf(() => refuseConsumedByNpm("plan", plan, argv, env))).toBe(message);
+  });
+
+  test("include --dry-run, for a command that can lose data", () => {
+    const env = { npm_config_dry_run: "true" };
+    expect(() => refuseConsumedByNpm("down", { options: ["yes"] }, [], env)).toThrow("npm interpreted --dry-run");
+    refuseConsumedByNpm("plan", plan, [], env);
   });
 
   test("excludes settings from npm's own files, and options that the command does not have", () => {

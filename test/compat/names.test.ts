@@ -5,6 +5,7 @@ import { checkSteps } from "../../tools/check-steps.ts";
 import { allCommands as commands } from "../../tools/command-table.ts";
 import type { JsonSchema } from "../../tools/docs/stack-schema.ts";
 import { optionTable } from "../../src/cli/options/option-table.ts";
+import { usagesOf } from "../../src/cli/options/usages.ts";
 import { type Names, stackFileNames } from "./names.ts";
 
 const root = join(import.meta.dirname, "../..");
@@ -20,12 +21,15 @@ const today: Record<string, () => Names> = {
   commands: () => ({
     "npm run": Object.keys((JSON.parse(read("package.json")) as { scripts: object }).scripts),
     ...Object.fromEntries(
-      Object.entries(commands).map(([name, { words = [], options }]) => [
+      Object.entries(commands).map(([name, command]) => [
         name,
         [
-          ...words.flatMap((word) => (word.split(" ")[0] ?? "").replaceAll(/[[\]]/g, "").split("|")),
+          ...Object.keys(command.subcommands ?? {}),
+          ...(command.arguments?.[0]?.replaceAll(/[[\]]/g, "").split("|") ?? []),
           ...(name === "check" ? checkSteps.map((step) => step.name) : []),
-          ...options.map((option) => `--${option}, ${optionTable[option].type}`),
+          ...usagesOf(name, command)
+            .flatMap(({ options }) => options)
+            .map((option) => `--${option}, ${optionTable[option].type}`),
         ],
       ]),
     ),

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { commandsOf, shownCommands } from "./commands.ts";
+import { findUsage, positionalsOf, usagesOf } from "../../src/cli/options/usages.ts";
 import { packageRoot } from "../../src/system/paths.ts";
 import { allCommands } from "../../tools/command-table.ts";
 
@@ -19,6 +20,10 @@ it.each([...new Set(shown.map(({ file }) => file))])("%s shows only commands and
   for (const [line, script = "", rest = ""] of calls) {
     expect(scripts, line).toHaveProperty([script]);
     const options = [...rest.matchAll(/ --([\w-]+)/g)].map(([, name]) => name);
-    expect(allCommands[script]?.options ?? [], line).toEqual(expect.arrayContaining(options));
+    const command = allCommands[script];
+    const words = positionalsOf(rest.split(/\s+/).filter((word) => !["", "--"].includes(word)));
+    const usage = command && findUsage(usagesOf(script, command), words);
+    if (command !== undefined) expect(usage, line).toBeDefined();
+    expect(usage?.options ?? [], line).toEqual(expect.arrayContaining(options));
   }
 });

@@ -81,10 +81,9 @@ interface Requested {
 }
 
 function readArguments(argv: string[]): Requested & { readonly part: string | undefined } {
-  const { words, options } = readWords("bench", argv, maintainerCommands.bench.options);
+  const { words, options } = readWords("bench", argv, maintainerCommands.bench);
   const { cold = false, published = false, rounds, most } = options;
-  const [part, ...rest] = words;
-  if (rest.length > 0) throw new Error(`bench takes one part, but got ${words.join(" ")}; ${usage}`);
+  const [part] = words;
   const start = cold ? "cold" : published ? "published" : "warm";
   if (start !== "warm" && part !== "start")
     throw new Error(`--${start} is given, but only bench start knows it; ${usage}`);

@@ -9,7 +9,7 @@ const dist = join(packageRoot, "dist");
 
 /** `npm run build`: the package, in dist/. */
 export async function build(argv: string[]): Promise<number> {
-  const { name } = readOptions("build", argv, maintainerCommands.build.options);
+  const { name } = readOptions("build", argv, maintainerCommands.build);
   const { buildPackage } = await import("../package/build-package.ts");
   await buildPackage(packageRoot, dist, { name });
   printLine("the package is in dist/; npm pack ./dist packs it into one file");
@@ -18,7 +18,7 @@ export async function build(argv: string[]): Promise<number> {
 
 /** `npm run release`: raises the version, commits it, and tags and packs the package; with `--show` it only prints the notes. */
 export async function release(argv: string[]): Promise<number> {
-  const { show, name } = readOptions("release", argv, maintainerCommands.release.options);
+  const { show, name } = readOptions("release", argv, maintainerCommands.release);
   const { createRelease, planRelease } = await import("../package/release.ts");
   const planned = await planRelease(packageRoot);
   const { version, notes } = planned;

@@ -7,7 +7,7 @@ import { maintainerCommands } from "../command-table.ts";
 
 /** `npm run docs`: generates the documentation of the schema and the docstrings; with `--check` it only reports what is out of date. */
 export async function docs(argv: string[]): Promise<number> {
-  const { check } = readOptions("docs", argv, maintainerCommands.docs.options);
+  const { check } = readOptions("docs", argv, maintainerCommands.docs);
   const { generatedFiles } = await import("../docs/generated-files.ts");
   const files = generatedFiles(packageRoot);
   const stale = files.filter(({ path, text }) => current(path) !== text);

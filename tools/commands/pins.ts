@@ -1,5 +1,6 @@
 import { istioRepository } from "../../components/mesh/istio-charts.ts";
 import { readOptions } from "../../src/cli/options/options.ts";
+import { maintainerCommands } from "../command-table.ts";
 import { printLine } from "../../src/cli/output.ts";
 import { imageCatalog } from "../../src/config/catalog.ts";
 import {
@@ -101,7 +102,7 @@ export async function pinProblems(all: readonly Pin[]): Promise<string[]> {
 
 /** `npm run pins`: asks the publishers for every pinned image, chart and download. */
 export async function pins(argv: string[]): Promise<number> {
-  readOptions("pins", argv, []);
+  readOptions("pins", argv, maintainerCommands.pins);
   const all = allPins();
   const problems = await pinProblems(all);
   for (const line of problems) printLine(line);

@@ -3,13 +3,16 @@ import { helpOf, commandLineOf } from "../../src/cli/options/help.ts";
 
 const introduction = `# Commands
 
-Generated from \`--help\` by \`npm run docs\`.
+Generated from \`--help\` by \`npm run docs\`. \`npx quorum --help\` lists the everyday commands, and \`npx quorum help --all\` all of them.
 
 - **The stack** is that of \`--stack\`, else of \`PULUMI_STACK\`, else of the only stack file, else \`dev\`. The first line names it with its
   cluster: on standard output for commands that deploy, otherwise on standard error. With the Pulumi CLI, a command stops if
   \`pulumi stack select\` has selected another stack than this default.
 - **\`--json\`** prints one document on standard output, and everything else on standard error. That of \`up\` has \`stack\`, \`engine\`,
   \`outputs\`, and with the direct engine the numbers of objects as \`summary\`. A failed \`up\` prints none.
+- **An argument that a command does not use** is an error. One that earlier releases ignored gets a warning instead, unless that would
+  delete data or misplace a key, as in \`local remove mesh\` or \`backup keygen FILE --to DIR\`.
+- **A dry run** of \`up\` is \`preview\`. \`control-plane\` and \`handover\` have \`--show\`; \`backup restore\` and \`fill\` change nothing without \`--yes\`.
 - **Exit codes:** 0 for success; 1 for a failure; 2 for a difference with \`diff --exit-code\`; 3 if the policy or a check of volumes
   refuses a change; 130 after Ctrl-C.
 - **Colours** appear on a terminal, unless \`NO_COLOR\` is set; \`FORCE_COLOR=1\` turns them on elsewhere.
@@ -27,8 +30,11 @@ Generated from \`--help\` by \`npm run docs\`.
 
 /** docs/reference/commands.md: each command with its options. */
 export function commandsPage(): string {
-  const sections = Object.entries(allCommands).map(
-    ([name, command]) => `## ${commandLineOf(name, "")}\n\n\`\`\`text\n${helpOf(name, command)}\n\`\`\`\n`,
+  const sections = Object.entries(allCommands).flatMap(([name, command]) =>
+    (command.group === undefined ? [] : ["", ...Object.keys(command.subcommands ?? {})]).map((subcommand) => {
+      const heading = `${subcommand === "" ? "##" : "###"} ${commandLineOf(name, subcommand)}`;
+      return `${heading}\n\n\`\`\`text\n${helpOf(name, command, subcommand.split(" "))}\n\`\`\`\n`;
+    }),
   );
   return [introduction, ...sections].join("\n");
 }

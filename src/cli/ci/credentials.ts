@@ -10,7 +10,7 @@ import { writePrivate } from "../../system/files.ts";
 import { pause } from "../../system/process.ts";
 import { openOwnStack } from "../open-cluster.ts";
 import { openSession } from "../open-engine.ts";
-import { readVerb } from "../options/verbs.ts";
+import { readWords } from "../options/options.ts";
 import { createRun, type Run } from "../run.ts";
 import { ciAccountName } from "../../engine/kubernetes/ci-kubeconfig.ts";
 import { reachCluster } from "../secrets/stack-store.ts";
@@ -27,10 +27,10 @@ const waitSeconds = 60;
 
 /** `npx quorum credentials create|revoke PURPOSE`: a kubeconfig for CI that reaches one stack, and its end. */
 export async function credentials(argv: string[]): Promise<number> {
-  const { verb, target, options } = readVerb("credentials", argv);
-  const purpose = target as CiPurpose;
+  const { subcommand, words, options } = readWords("credentials", argv);
+  const purpose = words[0] as CiPurpose;
   const { out } = options;
-  if (verb === "create" && out === undefined)
+  if (subcommand === "create" && out === undefined)
     throw new Error(`--out is missing; name the file for the kubeconfig, such as --out .quorum/${purpose}.kubeconfig`);
   const run = createRun(options);
   const stack = run.stack.name;

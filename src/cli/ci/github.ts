@@ -26,15 +26,11 @@ interface Comment {
 
 /** `npx quorum github comment|reviewed|approved`: the requests of the workflows to GitHub's API. */
 export async function github(argv: string[]): Promise<number> {
-  const [action, ...words] = readWords("github", argv).words;
-  if (action === "reviewed")
+  const { subcommand, words } = readWords("github", argv);
+  if (subcommand === "reviewed")
     printLine(`stacks=${JSON.stringify(await reviewedStacks(stacksOf("github reviewed", words)))}`);
-  else if (action === "approved" && words.length === 1) printLine(`approved=${await isApproved(words.join())}`);
-  else if (action === "comment" && words.length === 1) await postComments(resolveUserPath(words.join()));
-  else
-    throw new Error(
-      `github is asked for "${[action, ...words].join(" ")}", but it knows comment PATH, reviewed STACK… and approved ENVIRONMENT`,
-    );
+  else if (subcommand === "approved") printLine(`approved=${await isApproved(words.join())}`);
+  else await postComments(resolveUserPath(words.join()));
   return 0;
 }
 

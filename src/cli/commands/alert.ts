@@ -3,7 +3,7 @@ import { list, suggestion } from "../../plan/util/index.ts";
 import { connectToPart, partEndpoint } from "../../program/cluster/part-connection.ts";
 import { sendTestAlert } from "../app/test-alert.ts";
 import { openOwnStack } from "../open-cluster.ts";
-import { readVerb } from "../options/verbs.ts";
+import { readWords } from "../options/options.ts";
 import { printLine } from "../output.ts";
 import { createRun } from "../run.ts";
 
@@ -12,7 +12,8 @@ const defaultSeconds = 120;
 
 /** `npx quorum alert test RECEIVER`: has the running Alertmanager notify one receiver, and fails unless that accepts it. */
 export async function alert(argv: string[]): Promise<number> {
-  const { target: receiver, options } = readVerb("alert", argv);
+  const { words, options } = readWords("alert", argv);
+  const [receiver = ""] = words;
   const { config, kubectl } = await openOwnStack(createRun(options).stack);
   const { enabled, receivers } = config.monitoring.alertmanager;
   const names = enabled ? Object.keys(receivers) : [];

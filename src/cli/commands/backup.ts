@@ -1,7 +1,8 @@
 import type { VolumeBackupPlan } from "../../plan/platform/index.ts";
 import { stackBackups } from "../../plan/workloads/index.ts";
-import type { Options } from "../options/options.ts";
+import { type Options, readWords } from "../options/options.ts";
 import { openOwnStack } from "../open-cluster.ts";
+import { printToStderr } from "../output.ts";
 import { createRun } from "../run.ts";
 import { restoreVolumes } from "../backup/volume-restore.ts";
 import { refuseUnfinishedClaims } from "../backup/unfinished-restore.ts";
@@ -17,32 +18,33 @@ import {
   runAll,
   volumeOf,
 } from "../backup/volume-backups.ts";
-import { readVerb } from "../options/verbs.ts";
 
 /** `npx quorum backup list | run | check | drill | restore`: the backups of a stack's volumes. */
 export async function backup(argv: string[]): Promise<number> {
-  const { verb, target, rest, options } = readVerb("backup", argv);
+  const { subcommand, words, options } = readWords("backup", argv);
+  const [target = "", archive] = words;
   const { from, key, to } = options;
-  if (verb === "keygen") return keygen(resolveUserPath(target));
-  if (verb === "open") return open(resolveUserPath(target), key, to);
-  if (target === "etcd") {
-    if (verb === "check" || verb === "restore")
+  if (subcommand === "keygen") return keygen(resolveUserPath(target));
+  if (subcommand === "open") return open(resolveUserPath(target), key, to);
+  if (target === "etcd" || subcommand.endsWith(" etcd")) {
+    if (subcommand === "check" || subcommand === "restore")
       throw new Error(
-        `backup ${verb} does not support etcd; use ${verb === "check" ? "backup drill etcd" : "control-plane recover"}`,
+        `backup ${subcommand} does not support etcd; use ${subcommand === "check" ? "backup drill etcd" : "control-plane recover"}`,
       );
-    if (from !== undefined) return drillLocally(resolveUserPath(from), key);
-    if (key !== undefined) throw new Error("--key needs --from ARCHIVE, as only a drill on this machine uses your key");
+    if (from !== undefined) return drillLocally(from, key);
+    if (key !== undefined)
+      printToStderr("warning: --key is ignored without --from FILE, as only a drill on this machine uses your key");
     const run = { ...(await openOwnStack(createRun(options).stack)), options };
-    if (verb === "list") return listArchives(run);
-    if (verb === "fetch") return fetchArchive(run, rest[0], to);
-    return runTask(run, verb === "run" ? "backup" : "drill");
+    if (subcommand === "list etcd") return listArchives(run);
+    if (subcommand === "fetch") return fetchArchive(run, archive, to);
+    return runTask(run, subcommand === "run etcd" ? "backup" : "drill");
   }
   refuseOptions(target, options);
   const { config, kubectl } = await openOwnStack(createRun(options).stack);
   const all = config.backup === undefined ? [] : stackBackups(await withObjects(config));
   const backups = selectBackups(all, target === "all" || target === "" ? undefined : target);
   const run = { config, kubectl, options, namespace: namespaceOf(config, backups[0] as VolumeBackupPlan), backups };
-  switch (verb) {
+  switch (subcommand) {
     case "list":
       if (target === "") return listBackups(run);
       return options.json ? printSnapshots(run) : runAll(run, { mode: "list" });
@@ -56,7 +58,7 @@ export async function backup(argv: string[]): Promise<number> {
       return runAll(run, { mode: "backup", replace: options.replace });
     case "check":
     case "drill":
-      return runAll(run, { mode: verb });
+      return runAll(run, { mode: subcommand });
     default:
       return restore(run);
   }

@@ -1,20 +1,37 @@
-import { type Command, commands } from "../command-table.ts";
-import { type OptionName, optionTable } from "../options/option-table.ts";
-import { readVerb } from "../options/verbs.ts";
+import { commands } from "../command-table.ts";
+import { type OptionName, type OptionSpec, optionTable } from "../options/option-table.ts";
+import { readWords } from "../options/options.ts";
+import { isPath, literalsOf, usagesOf } from "../options/usages.ts";
 import { printLine } from "../output.ts";
 
 /** `npx quorum completion bash | zsh`: a script that completes `quorum` and `npx quorum`, without starting either. */
 export function completion(argv: string[]): Promise<number> {
-  printLine(`${candidatesFunction()}\n\n${readVerb("completion", argv).verb === "zsh" ? zsh : bash}`);
+  printLine(`${candidatesFunction()}\n\n${readWords("completion", argv).words[0] === "zsh" ? zsh : bash}`);
   return Promise.resolve(0);
 }
 
-/** The literal words of `list|run` or `[etcd]`, without placeholders such as NAME. */
-const literals = (text = ""): string[] => text.split("|").filter((word) => /^[a-z][a-z-]*$/.test(word));
+const listed = Object.entries(commands).filter(([, { group }]) => group !== undefined);
+const usages = listed.flatMap(([name, command]) => usagesOf(name, command));
 
-function commandCase([name, { words = [], options }]: readonly [string, Command]): string {
-  const verbs = new Set(words.flatMap((usage) => literals(usage.split(" ")[0])));
-  return `    ${name}) verbs='${[...verbs].join(" ")}' flags='${[...options, "help"].map((option) => `--${option}`).join(" ")}' ;;`;
+/** The branches of a `case` that print the words which can follow the words typed so far. */
+function wordCases(): string[] {
+  const pairs = usages.flatMap(({ name, arguments: [first] = [] }) => [
+    ...name.split(" ").map((word, index, all) => ({ before: all.slice(0, index).join(" "), word })),
+    ...literalsOf(first).map((word) => ({ before: name, word })),
+  ]);
+  return [...Map.groupBy(pairs, ({ before }) => before)].map(
+    ([before, next]) => `    '${before}') echo ${[...new Set(next.map(({ word }) => word))].join(" ")} ;;`,
+  );
+}
+
+/** The branches of a `case` that print the options. Before its subcommand, a command offers the options of all of them. */
+function optionCases(): string[] {
+  const parents = listed.flatMap(([name, command]) =>
+    command.subcommands ? { name, options: usagesOf(name, command).flatMap(({ options }) => options) } : [],
+  );
+  return [...usages, ...parents]
+    .sort((a, b) => b.name.length - a.name.length)
+    .map(({ name, options }) => `      '${name} '*) echo --${[...new Set(options), "help"].join(" --")} ;;`);
 }
 
 function flagsOf(name: OptionName): string {
@@ -24,26 +41,41 @@ function flagsOf(name: OptionName): string {
 
 /** Shell code for both shells, which prints the candidates. It fails where the shell should complete files. */
 function candidatesFunction(): string {
-  const values = (Object.keys(optionTable) as OptionName[]).flatMap((name) => {
-    const spec = optionTable[name];
-    if (name === "stack" || !("value" in spec)) return [];
-    return `    ${flagsOf(name)}) ${"isPath" in spec ? "return 1" : `echo ${literals(spec.value).join(" ")}; return`} ;;`;
+  const withValue = (Object.keys(optionTable) as OptionName[]).filter((name) => optionTable[name].type === "string");
+  const values = withValue.flatMap((name) => {
+    const { value }: OptionSpec = optionTable[name];
+    if (name === "stack") return [];
+    return `    ${flagsOf(name)}) ${isPath(value) ? "return 1" : `echo ${literalsOf(value).join(" ")}; return`} ;;`;
   });
-  return `# The arguments: the number of words before the current one, the command, the previous word, and the current word.
+  return `# The arguments: the current word, then the words between quorum and it.
 _quorum_candidates() {
-  local verbs= flags=
-  if [ "$1" = 0 ]; then
-    case $4 in -*) echo --help --version ;; *) echo ${Object.keys(commands).join(" ")} ;; esac
-    return
-  fi
-  case $3 in
+  local current="$1" typed= previous= word=
+  shift
+  for word in "$@"; do
+    # Bash splits --stack=dev into three words.
+    case $word in '=') continue ;; esac
+    case $previous in
+      ${withValue.map(flagsOf).join("|")}) ;;
+      *) case $word in -*) ;; *) typed="\${typed:+$typed }$word" ;; esac ;;
+    esac
+    previous=$word
+  done
+  case $previous in
     ${flagsOf("stack")}) ls . deploy 2>/dev/null | sed -n 's/^Pulumi\\.\\([A-Za-z0-9_.-]*\\)\\.yaml$/\\1/p'; return ;;
 ${values.join("\n")}
   esac
-  case $2 in
-${Object.entries(commands).map(commandCase).join("\n")}
+  case $current in -*)
+    case "$typed " in
+${optionCases().join("\n")}
+      'help '*) echo --all ;;
+      *) echo --help --version ;;
+    esac
+    return ;;
   esac
-  case $4 in -*) echo "$flags" ;; *) [ "$1" = 1 ] && [ -n "$verbs" ] && echo "$verbs" ;; esac
+  case $typed in
+${wordCases().join("\n")}
+    *) return 1 ;;
+  esac
 }`;
 }
 
@@ -52,7 +84,7 @@ const bash = `_quorum() {
   if [ "\${COMP_WORDS[0]}" = npx ]; then first=2; fi
   COMPREPLY=()
   [ "$first" = 1 ] || { [ "\${COMP_WORDS[1]}" = quorum ] && [ "$COMP_CWORD" -gt 1 ]; } || return 0
-  found=$(_quorum_candidates $((COMP_CWORD - first)) "\${COMP_WORDS[first]}" "\${COMP_WORDS[COMP_CWORD - 1]}" "$current") || return 0
+  found=$(_quorum_candidates "$current" "\${COMP_WORDS[@]:first:COMP_CWORD-first}") || return 0
   COMPREPLY=($(compgen -W "$found" -- "$current"))
 }
 complete -o default -F _quorum quorum
@@ -62,7 +94,7 @@ const zsh = `_quorum() {
   local first=2 found
   if [[ $words[1] = npx ]]; then first=3; fi
   if [[ $first = 2 || ( $words[2] = quorum && $CURRENT -gt 2 ) ]] &&
-    found=$(_quorum_candidates $((CURRENT - first)) "$words[first]" "$words[CURRENT - 1]" "$words[CURRENT]"); then
+    found=$(_quorum_candidates "$words[CURRENT]" \${words[first,CURRENT-1]}); then
     compadd -- \${=found}
   else
     _files

@@ -1,7 +1,6 @@
 import { endpointProblems } from "../../plan/control-plane/index.ts";
 import { refuse } from "../../plan/util/index.ts";
 import { endpointOperation, previousEndpoint, renewOperation } from "../../plan/control-plane/operations/index.ts";
-import type { OptionName } from "../options/option-table.ts";
 import { readWords } from "../options/options.ts";
 import { presentCluster } from "../control-plane/query-cluster.ts";
 import { printLine } from "../output.ts";
@@ -15,61 +14,21 @@ import { createRun } from "../run.ts";
 import { fillLocalRegistry } from "../steps.ts";
 import { upgrade } from "../control-plane/upgrade.ts";
 
-interface Action {
-  readonly usage: string;
-  /** Number of arguments that must follow the operation's name. */
-  readonly words: number | "any";
-  /** Options specific to this operation. */
-  readonly options?: readonly OptionName[];
-  readonly run: (context: OperationContext, words: readonly string[]) => Promise<void>;
-}
-
-const actions: Readonly<Record<string, Action>> = {
-  endpoint: { usage: "endpoint", words: 0, options: ["existing", "yes"], run: changeEndpoint },
-  renew: { usage: "renew", words: 0, options: ["existing", "yes"], run: renew },
-  replace: { usage: "replace HOST", words: 1, options: ["allow-empty-volumes", "existing", "yes"], run: replace },
-  resize: {
-    usage: "resize [--dead HOST,…] [--volumes refuse|abandon]",
-    words: 0,
-    options: ["dead", "volumes", "allow-empty-volumes", "existing", "yes"],
-    run: resize,
-  },
-  restart: {
-    usage: "restart [HOST…] [--needed] [--run FILE]",
-    words: "any",
-    options: ["needed", "run"],
-    run: restart,
-  },
-  recover: {
-    usage: "recover [--from survivor|FILE] [--key FILE] [--dead HOST,…] | recover --member HOST",
-    words: 0,
-    options: ["from", "key", "dead", "member", "allow-empty-volumes", "existing", "yes"],
-    run: recover,
-  },
-  upgrade: {
-    usage: "upgrade VERSION",
-    words: 1,
-    options: ["existing", "yes"],
-    run: (context, [version = ""]) => upgrade(context, version),
-  },
+const operations = {
+  endpoint: changeEndpoint,
+  renew,
+  replace,
+  resize,
+  restart,
+  recover,
+  upgrade: (context: OperationContext, [version = ""]: readonly string[]) => upgrade(context, version),
 };
 
 /** Host operations that `up` must not perform automatically. Each prints its steps first; `--show` stops there. */
 export async function controlPlane(argv: string[]): Promise<number> {
-  const [operation, ...words] = readWords("control-plane", argv).words;
-  const names = Object.values(actions)
-    .map(({ usage }) => usage)
-    .join(", ");
-  if (operation === undefined) throw new Error(`control-plane needs an operation: ${names}`);
-  const action = actions[operation];
-  if (action === undefined)
-    throw new Error(`"${operation}" is not an operation of control-plane; the operations are ${names}`);
-  if (action.words !== "any" && words.length !== action.words)
-    throw new Error(`usage: npx quorum control-plane ${action.usage}`);
-  const common = ["stack", "config-file", "engine", "timeout", "show", "markdown"] as const;
-  const allowed = [...common, ...(action.options ?? [])];
-  const { options } = readWords(`control-plane ${operation}`, argv, allowed);
-  await action.run(operationContext(createRun(options, printLine, printLine)), words);
+  const { subcommand, words, options } = readWords("control-plane", argv);
+  const operation = operations[subcommand as keyof typeof operations];
+  await operation(operationContext(createRun(options, printLine, printLine)), words);
   return 0;
 }
 

@@ -6,7 +6,7 @@ import { attempt, planTable } from "../../plan/util/index.ts";
 import { describeFailure, Interrupted } from "../../system/errors.ts";
 import { flagsOf } from "../ci/run-quorum.ts";
 import { openStackCluster } from "../open-cluster.ts";
-import { readVerb } from "../options/verbs.ts";
+import { readWords } from "../options/options.ts";
 import { printJson, printLine, printToStderr } from "../output.ts";
 import { timeAgo } from "../releases/history-table.ts";
 import { parseRelease, releaseNumberOf, shortCommit } from "../releases/release.ts";
@@ -23,7 +23,7 @@ interface Ephemeral {
 
 /** `npx quorum ephemeral list|prune --stack preview`: the repository's ephemeral stacks in the cluster of that file. */
 export async function ephemeral(argv: string[]): Promise<number> {
-  const { verb: action, options } = readVerb("ephemeral", argv);
+  const { subcommand: action, options } = readWords("ephemeral", argv);
   const { "older-than": age } = options;
   if (action === "prune" && age === undefined)
     throw new Error("prune needs --older-than, such as 7d; 0h deletes all ephemeral stacks");

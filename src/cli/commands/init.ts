@@ -60,7 +60,7 @@ export async function init(argv: string[]): Promise<number> {
   } else {
     const flags = await flagsOfNew(project, [from].flat(), options);
     // A process of its own, as this one has found its project before the project existed.
-    const command = [join(packageRoot, "src/cli/launch.js"), "new", stack, ...words.slice(1), ...flags];
+    const command = [join(packageRoot, "src/cli/launch.js"), "new", stack, ...flags];
     const { status } = spawnSync(process.execPath, command, { cwd: project, stdio: "inherit" });
     if (status !== 0) return status ?? 1;
     const file = join(project, `Pulumi.${stack}.yaml`);

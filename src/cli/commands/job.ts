@@ -7,12 +7,13 @@ import { runJob } from "../jobs/job-runs.ts";
 import type { JobRun } from "../jobs/live-runs.ts";
 import { openOwnStack } from "../open-cluster.ts";
 import { createRun } from "../run.ts";
-import { readVerb } from "../options/verbs.ts";
+import { readWords } from "../options/options.ts";
 import { printLine } from "../output.ts";
 
 /** `npx quorum job list | run NAME`: the jobs of a stack. */
 export async function job(argv: string[]): Promise<number> {
-  const { verb, target, options } = readVerb("job", argv);
+  const { subcommand, words, options } = readWords("job", argv);
+  const [target = ""] = words;
   const command = createRun(options);
   const { config, kubectl } = await openOwnStack(command.stack);
   const run: JobRun = {
@@ -23,7 +24,7 @@ export async function job(argv: string[]): Promise<number> {
     log: printLine,
     now: () => new Date(),
   };
-  if (verb === "list") {
+  if (subcommand === "list") {
     await listJobs(run, options.json);
     return 0;
   }

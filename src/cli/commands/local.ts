@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { loadStack } from "../../engine/stack-file/load-stack.ts";
-import { readVerb } from "../options/verbs.ts";
+import { readWords } from "../options/options.ts";
 import {
   ensureLocal,
   removeStackHosts,
@@ -19,10 +19,10 @@ import { stateDir } from "../../system/paths.ts";
 
 /** `npx quorum local`: manages the local hosts and their supporting services. */
 export async function main(argv: string[]): Promise<number> {
-  const { verb, options } = readVerb("local", argv);
+  const { subcommand, options } = readWords("local", argv);
   const { stack, stackOrigin, json } = options;
-  if (stackOrigin === undefined && (verb === "stop" || verb === "reset")) refuseOtherStacks(verb, stack);
-  switch (verb) {
+  if (stackOrigin === undefined && subcommand === "reset") refuseOtherStacks(stack);
+  switch (subcommand) {
     case "start": {
       allowCompiling();
       const needs = localRequirements(loadStack(stack), stack);
@@ -59,13 +59,13 @@ export async function main(argv: string[]): Promise<number> {
   }
 }
 
-/** `stop` and `reset` act on all hosts. @throws if that is more than `--stack` asks for */
-function refuseOtherStacks(verb: string, stack: string): void {
+/** `reset` acts on all hosts. @throws if that is more than `--stack` asks for */
+function refuseOtherStacks(stack: string): void {
   const owners = existingHosts().flatMap((name) => ownerOf(name)?.stack ?? []);
   const others = [...new Set(owners)].filter((owner) => owner !== stack);
   if (others.length > 0)
     throw new Error(
-      `--stack is "${stack}", but local ${verb} acts on the hosts of ${list(others)} too; omit --stack, or delete only this stack's hosts with npx quorum local remove --stack ${stack}`,
+      `--stack is "${stack}", but local reset acts on the hosts of ${list(others)} too; omit --stack, or delete only this stack's hosts with npx quorum local remove --stack ${stack}`,
     );
 }
 

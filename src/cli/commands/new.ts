@@ -27,10 +27,7 @@ import { inspectStack } from "./inspect.ts";
  */
 export async function newStack(argv: string[], findLocal = localCluster, read = readImages): Promise<number> {
   const { words, options } = readWords("new", argv);
-  const [stack, extra] = words;
-  if (stack === undefined)
-    throw new Error("new needs the stack's name, as in: npx quorum new test --from compose.yaml");
-  if (extra !== undefined) throw new Error(`"${extra}" is not expected; a stack has one name, without spaces`);
+  const [stack = ""] = words;
   const file = stackFile(workspace, { stack });
   if (existsSync(file)) throw new Error(`${file} already exists, and is not overwritten; use another name`);
   checkServerOptions(options);

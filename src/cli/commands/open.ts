@@ -13,7 +13,6 @@ import { signInHint, stackFlags } from "../sign-in-hint.ts";
 /** `npx quorum open`: forwards a local port to a service or a dashboard until Ctrl-C. */
 export async function open(argv: string[]): Promise<number> {
   const { words, options } = readWords("open", argv);
-  if (words.length > 1) throw new Error(`"${words[1]}" is not expected; open takes one name`);
   const wanted = options.port === undefined ? undefined : portNumber(options.port);
   const { config, kubectl } = await openOwnStack(createRun(options).stack);
   const target = chooseTarget(config, words[0]);

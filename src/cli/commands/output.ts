@@ -12,8 +12,7 @@ import { resolveUrls } from "../steps.ts";
 /** `npx quorum output [NAME]`: the outputs of a stack's last `up`. */
 export async function output(argv: string[]): Promise<number> {
   const { words, options } = readWords("output", argv);
-  const [name, extra] = words;
-  if (extra !== undefined) throw new Error(`"${extra}" is not expected; output takes one name, such as urls.web`);
+  const [name] = words;
   const run = await chooseCluster(createRun(options, printToStderr));
   const showsSecrets = options["show-secrets"] === true;
   const choice = await engineOf(run);

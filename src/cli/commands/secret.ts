@@ -4,22 +4,23 @@ import { listSecrets, rotateSecret, secretRunOf } from "../backup/generated-secr
 import { openOwnStack } from "../open-cluster.ts";
 import { chooseCluster } from "../options/choose-cluster.ts";
 import { readWords } from "../options/options.ts";
+import { positionalsOf } from "../options/usages.ts";
 import { showProgress } from "../progress/show-progress.ts";
 import { createRun } from "../run.ts";
-import { readVerb } from "../options/verbs.ts";
 import { listValues } from "../secrets/list-secrets.ts";
 import { reachCluster } from "../secrets/stack-store.ts";
 
 /** `npx quorum secret`: the values that users set, and the secrets that are generated in the cluster. */
 export async function secret(argv: string[]): Promise<number> {
-  refuseValue(readWords("secret", argv).words);
-  const { verb, target, options } = readVerb("secret", argv);
+  refuseValue(positionalsOf(argv));
+  const { subcommand, words, options } = readWords("secret", argv);
+  const [target = ""] = words;
   const given = createRun(options);
-  if (verb === "set" || verb === "unset") {
+  if (subcommand === "set" || subcommand === "unset") {
     using _progress = showProgress(options);
     // Before the first `up`, images have no digests.
     const run = await chooseCluster({ ...given, stack: given.stack.with({ allowsTags: true }) });
-    if (verb === "set") await (await import("../secrets/set-secrets.ts")).setSecrets(run, target);
+    if (subcommand === "set") await (await import("../secrets/set-secrets.ts")).setSecrets(run, target);
     else await (await import("../secrets/unset-secret.ts")).unsetSecret(run, target);
     return 0;
   }
@@ -27,16 +28,16 @@ export async function secret(argv: string[]): Promise<number> {
   await reachCluster({ ...given, stack });
   const { config, kubectl } = await openOwnStack(stack);
   // A restore gives its database the passwords that the Secrets had when it started.
-  if (verb === "rotate") refuseUnfinishedRestores(await readStoppedWorkloads(kubectl, config, options.stack));
+  if (subcommand === "rotate") refuseUnfinishedRestores(await readStoppedWorkloads(kubectl, config, options.stack));
   const run = secretRunOf(config, kubectl, options);
-  if (verb === "list") await listSecrets(run, options.json, await listValues({ ...given, stack }));
+  if (subcommand === "list") await listSecrets(run, options.json, await listValues({ ...given, stack }));
   else await rotateSecret(run, target, options["secret-only"]);
   return 0;
 }
 
 /** Other messages would repeat the argument. */
-function refuseValue([verb, name = "", ...others]: readonly string[]): void {
-  if (verb === "set" && (name.includes("=") || others.length > 0))
+function refuseValue([subcommand, name = "", ...others]: readonly string[]): void {
+  if (subcommand === "set" && (name.includes("=") || others.length > 0))
     throw new Error(
       "secret set takes only a name, as arguments are visible in the shell's history and the list of processes; type the value at the prompt, or pass it on standard input or with --env-file",
     );

@@ -1,10 +1,9 @@
 import { generateKeyPairSync } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import type { Config } from "../../config/parse.ts";
-import type { Options } from "../options/options.ts";
+import { type Options, readWords } from "../options/options.ts";
 import { attachedLine, attachTo, imageProblems, stackImages } from "../supply-chain/stack-images.ts";
 import { resolveUserPath } from "../options/user-path.ts";
-import { readVerb } from "../options/verbs.ts";
 import { printLine } from "../output.ts";
 import { promoteImages } from "../releases/promote.ts";
 import { createRun } from "../run.ts";
@@ -15,9 +14,9 @@ export const signingKeyVariable = "QUORUM_SIGNING_KEY_FILE";
 
 /** `npx quorum supply-chain`: SBOMs and signatures of images. */
 export async function supplyChain(argv: string[]): Promise<number> {
-  const { verb, options } = readVerb("supply-chain", argv);
-  if (verb === "keygen") return keygen(options);
-  return verb === "attach" ? attach(options) : verify(options);
+  const { subcommand, options } = readWords("supply-chain", argv);
+  if (subcommand === "keygen") return keygen(options);
+  return subcommand === "attach" ? attach(options) : verify(options);
 }
 
 async function attach(options: Options): Promise<number> {

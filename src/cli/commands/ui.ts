@@ -2,15 +2,15 @@ import { stackUrls } from "../../plan/urls/index.ts";
 import { openOwnStack } from "../open-cluster.ts";
 import { createRun } from "../run.ts";
 import { grafanaPassword, tokenMinutes, uiToken } from "../ui-token.ts";
-import { readVerb } from "../options/verbs.ts";
+import { readWords } from "../options/options.ts";
 import { printLine, printToStderr } from "../output.ts";
 
 /** `npx quorum ui token`: prints a token for the cluster's UI, or with `password` that of Grafana, only to standard output. */
 export async function ui(argv: string[]): Promise<number> {
-  const { verb, options } = readVerb("ui", argv);
+  const { subcommand, options } = readWords("ui", argv);
   const minutes = tokenMinutes(options.duration ?? "1h");
   const { config, kubectl } = await openOwnStack(createRun(options).stack);
-  if (verb === "password") {
+  if (subcommand === "password") {
     printLine(await grafanaPassword(kubectl, config));
     return 0;
   }

@@ -1,6 +1,5 @@
 import { canPrompt, confirm } from "../options/prompt.ts";
-import type { Options } from "../options/options.ts";
-import { readVerb } from "../options/verbs.ts";
+import { type Options, readWords } from "../options/options.ts";
 import { engineOf, openPulumiState, recordPulumiStack } from "../open-engine.ts";
 import { printLine } from "../output.ts";
 import { removeReleases } from "../releases/remove-releases.ts";
@@ -9,13 +8,13 @@ import { type DeliveryTool, deliveryTools } from "../../plan/enums/index.ts";
 
 /** `npx quorum handover argocd | flux | kubectl | quorum`: transfers a running stack to another tool, or back. */
 export async function handover(argv: string[]): Promise<number> {
-  const { verb, options } = readVerb("handover", argv);
+  const { words, options } = readWords("handover", argv);
   const { handBack, handOverTo } = await import("./hand-over.ts");
   const { show } = options;
   const confirmInTerminal = async () => {
     if (options.yes !== true && canPrompt()) await confirm();
   };
-  const tool = deliveryTools.find((item) => item === verb);
+  const tool = deliveryTools.find((item) => item === words[0]);
   const run = createRun(options);
   const choice = await engineOf(run);
   if (tool === undefined) {

@@ -1,9 +1,8 @@
 import type { Command } from "../command-table.ts";
 import { scriptLineOf } from "./help.ts";
-import type { OptionName } from "./option-table.ts";
 
 /** npm's own options, which its configuration files and variables can set for every script. */
-const npmOptions: readonly OptionName[] = ["registry", "yes", "key"];
+const npmOptions: readonly string[] = ["registry", "yes", "key"];
 
 /**
  * Rejects `npm run plan --stack=prod`, which would plan stack dev: without `--` before it, npm consumes the option and only leaves an
@@ -15,7 +14,11 @@ export function refuseConsumedByNpm(
   argv: readonly string[],
   env: Readonly<Record<string, string | undefined>> = process.env,
 ): void {
-  const consumed = options.flatMap((option) => {
+  // `npm run down --dry-run` would delete the stack. Commands that can lose data have --yes.
+  const consumed = [
+    ...options,
+    ...(options.includes("yes") && env["npm_config_dry_run"] === "true" ? ["dry-run"] : []),
+  ].flatMap((option) => {
     const value = env[`npm_config_${option.replaceAll("-", "_")}`];
     if (value === undefined || value === "" || npmOptions.includes(option)) return [];
     return [value === "true" ? `--${option}` : `--${option}=${value}`];

@@ -1,15 +1,16 @@
+/** What an option means; a command can declare its own meaning. */
+export interface OptionText {
+  /** The placeholder for its value. With FILE, DIR or PATH, the value is a path relative to the user's working directory. */
+  readonly value?: string;
+  readonly help: string;
+}
+
 /** An option of the command line. */
-interface OptionSpec {
+export interface OptionSpec extends OptionText {
   readonly type: "string" | "boolean";
   readonly short?: string;
   /** Whether it may be given several times. */
   readonly multiple?: boolean;
-  /** Placeholder for its value in the help. */
-  readonly value?: string;
-  /** Whether the value is a path, relative to the user's working directory. */
-  readonly isPath?: boolean;
-  /** Help text; by command if it differs. */
-  readonly help: string | Readonly<Record<string, string>>;
 }
 
 /** The options of all commands, except for vitest's, which `test` passes on. */
@@ -20,15 +21,11 @@ export const optionTable = {
     value: "NAME",
     help: "the stack, with the file Pulumi.NAME.yaml (default: PULUMI_STACK, else the only one, else dev)",
   },
-  "config-file": { type: "string", value: "FILE", isPath: true, help: "the stack file, if it has another name" },
+  "config-file": { type: "string", value: "FILE", help: "the stack file, if it has another name" },
   context: {
     type: "string",
     value: "NAME",
-    help: {
-      "": "the kubeconfig context to use, instead of the cluster in the stack file",
-      new: "the kubeconfig context of the stack (default: the current one, unless it extends a stack)",
-      init: "the kubeconfig context of the stack (default: the current one)",
-    },
+    help: "the kubeconfig context to use, instead of the cluster in the stack file",
   },
   engine: {
     type: "string",
@@ -38,7 +35,7 @@ export const optionTable = {
   timeout: {
     type: "string",
     value: "SECONDS",
-    help: "timeout for resources to become ready or to be deleted (default: 300, or more for slow starts and trials, and none while a migration runs; for job run, the job's deadline)",
+    help: "timeout for resources to become ready or to be deleted (default: 300, or more for slow starts and trials, and none while a migration runs)",
   },
   compile: {
     type: "boolean",
@@ -49,36 +46,14 @@ export const optionTable = {
     value: "mine|leave",
     help: "for objects of this stack without an owner: adopt them, or leave them unchanged",
   },
-  out: {
-    type: "string",
-    value: "PATH",
-    isPath: true,
-    help: {
-      render: "the output directory",
-      credentials: "with create: the file for the kubeconfig",
-      bundle: "the output file, such as dev.tar",
-      diff: "the output file (default: the terminal)",
-      review: "a directory for the Markdown of each stack, and for what --head-dir reads",
-      deliver: "a FILE.json for the images, which --images-from of a later job reads",
-    },
-  },
+  out: { type: "string", value: "FILE", help: "the output file" },
   for: {
     type: "string",
     value: "argocd|flux|kubectl",
     help: "write manifests that this tool can apply (default with --push and --check: quorum:delivery.tool)",
   },
   push: { type: "boolean", help: "with --for: first build and push the images that the registry does not have" },
-  json: {
-    type: "boolean",
-    short: "j",
-    help: {
-      "": "print JSON",
-      up: "print the result as JSON, and all messages to standard error",
-      job: "with list: print JSON",
-      backup: "with list: print JSON",
-      secret: "with list: print JSON",
-    },
-  },
+  json: { type: "boolean", short: "j", help: "print JSON" },
   "show-secrets": { type: "boolean", help: "print secret outputs instead of [secret]" },
   watch: { type: "boolean", short: "w", help: "keep showing it, with blocked connections, until Ctrl-C" },
   follow: { type: "boolean", short: "f", help: "keep printing new lines, also of new pods, until Ctrl-C" },
@@ -95,66 +70,37 @@ export const optionTable = {
   },
   verbose: { type: "boolean", short: "v", help: "list each object and step, instead of services, jobs and images" },
   markdown: { type: "boolean", help: "print Markdown, for a pull request" },
-  show: {
-    type: "boolean",
-    help: {
-      "": "only show the steps",
-      handover: "only list what would change",
-      release: "only print the version and the notes",
-    },
-  },
+  show: { type: "boolean", help: "only show the steps" },
   bundle: {
     type: "string",
     value: "DIR",
-    isPath: true,
     help: "write the host steps to this directory, for hosts without SSH access",
   },
   offline: { type: "boolean", help: "do not compare the plan with the running cluster" },
   base: { type: "string", value: "REVISION", help: "the Git revision to compare with, such as origin/main" },
-  "base-dir": { type: "string", value: "DIR", isPath: true, help: "an existing render of that revision" },
-  "head-dir": {
-    type: "string",
-    value: "DIR",
-    isPath: true,
-    help: { diff: "an existing render to compare with it", review: "the --out of a fork's run, which is read as data" },
-  },
+  "base-dir": { type: "string", value: "DIR", help: "an existing render of that revision" },
+  "head-dir": { type: "string", value: "DIR", help: "an existing render to compare with it" },
   "exit-code": { type: "boolean", help: "exit with code 2 if there are differences" },
   dead: { type: "string", value: "HOST,…", help: "lost hosts, separated by commas" },
-  needed: { type: "boolean", help: "with restart: only hosts whose updates require it" },
+  needed: { type: "boolean", help: "only hosts whose updates require it" },
   run: {
     type: "string",
     value: "FILE",
-    isPath: true,
-    help: "with restart: a script to run as root on each host before, such as one that installs updates",
+    help: "a script to run as root on each host before, such as one that installs updates",
   },
   volumes: {
     type: "string",
     value: "refuse|abandon",
-    help: "with resize: for volumes on the disks of hosts that leave, refuse, or delete their claims (default: refuse)",
+    help: "for volumes on the disks of hosts that leave, refuse, or delete their claims (default: refuse)",
   },
   from: {
     type: "string",
     multiple: true,
     value: "PATH",
-    isPath: true,
-    help: {
-      "": "a Compose file or a Dockerfile (repeat it for several), manifests, a kustomization, a chart, or a directory with one of them",
-      new: "a stack to extend, such as dev; or a Compose file or a Dockerfile (repeat it for several), manifests, a kustomization, a chart, or a directory with one of them",
-      backup:
-        "with restore and list: STACK or STACK/SERVICE/VOLUME, whose backups are read; with drill etcd: the archive to test on this machine",
-      "control-plane": "with recover: survivor, or an etcd snapshot or archive to restore",
-    },
+    help: "a Compose file or a Dockerfile (repeat it for several), manifests, a kustomization, a chart, or a directory with one of them",
   },
-  key: {
-    type: "string",
-    value: "FILE",
-    isPath: true,
-    help: {
-      "": "the private key to decrypt the archive",
-      "supply-chain": "the private key: with attach, to sign; with keygen, the output file",
-    },
-  },
-  member: { type: "string", value: "HOST", help: "with recover: repair only the etcd member of this host" },
+  key: { type: "string", value: "FILE", help: "the private key to decrypt the archive" },
+  member: { type: "string", value: "HOST", help: "repair only the etcd member of this host" },
   duration: { type: "string", value: "TIME", help: "lifetime of the token, such as 30m (default: 1h)" },
   host: {
     type: "string",
@@ -168,11 +114,7 @@ export const optionTable = {
     value: "[SERVICE=]NAME",
     help: "with --host, a name at which the app answers over HTTPS; repeat it for several",
   },
-  registry: {
-    type: "string",
-    value: "HOST",
-    help: "the registry for built images, such as localhost:5001",
-  },
+  registry: { type: "string", value: "HOST", help: "the registry for built images, such as localhost:5001" },
   local: { type: "boolean", help: "for a new cluster on this machine, which start creates" },
   "images-from": {
     type: "string",
@@ -192,8 +134,7 @@ export const optionTable = {
     type: "string",
     multiple: true,
     value: "FILE",
-    isPath: true,
-    help: "variables for the Compose file (default: .env), or for a Dockerfile's container; with secret set: the values",
+    help: "variables for the Compose file (default: .env), or for a Dockerfile's container",
   },
   profile: {
     type: "string",
@@ -213,40 +154,21 @@ export const optionTable = {
     value: "[SERVICE=]STAGE",
     help: "stage of the Dockerfiles to build, or of one service's (default: a terminal asks; else the Compose file's target)",
   },
-  snapshot: { type: "string", value: "ID", help: "with restore: the snapshot (default: the latest)" },
-  into: { type: "string", value: "CLAIM", help: "with restore: a different PersistentVolumeClaim as the target" },
+  snapshot: { type: "string", value: "ID", help: "the snapshot (default: the latest)" },
+  into: { type: "string", value: "CLAIM", help: "a different PersistentVolumeClaim as the target" },
   "with-secrets": {
     type: "boolean",
-    help: "with restore: also restore secrets that were changed or rotated since, or that are another stack's",
+    help: "also restore secrets that were changed or rotated since, or that are another stack's",
   },
-  replace: {
-    type: "boolean",
-    help: "with run: back up a new volume, although its repository has backups of an earlier one",
-  },
+  replace: { type: "boolean", help: "back up a new volume, although its repository has backups of an earlier one" },
   "set-secrets": {
     type: "boolean",
     help: "replace the stack's secrets with the values of this machine's variables and secrets file",
   },
-  stage: { type: "boolean", help: "with set: only store the value, which the next up deploys" },
-  "secret-only": {
-    type: "boolean",
-    help: "with rotate: change the Secret, although a server keeps the old value in its data",
-  },
-  overwrite: {
-    type: "boolean",
-    help: { backup: "with restore: overwrite the data of the volume", fill: "replace the files that the volume has" },
-  },
-  yes: {
-    type: "boolean",
-    short: "y",
-    help: {
-      "": "confirm permanent data loss without a prompt",
-      backup: "with restore: run it, instead of only showing the steps",
-      fill: "run it, instead of only showing the steps",
-      handover: "do not prompt",
-      "control-plane": "confirm a lost failure tolerance, deleted claims and permanent data loss without a prompt",
-    },
-  },
+  stage: { type: "boolean", help: "only store the value, which the next up deploys" },
+  "secret-only": { type: "boolean", help: "change the Secret, although a server keeps the old value in its data" },
+  overwrite: { type: "boolean", help: "replace the files that the volume has" },
+  yes: { type: "boolean", short: "y", help: "confirm permanent data loss without a prompt" },
   "allow-empty-volumes": {
     type: "boolean",
     help: "allow a change after which a service starts with an empty volume or none instead of its data",
@@ -258,15 +180,9 @@ export const optionTable = {
     value: "KIND/NAME",
     help: "only this object and its dependencies; can be repeated, * is a wildcard",
   },
-  to: { type: "string", value: "DIR", isPath: true, help: "with fetch and open: the output directory" },
+  to: { type: "string", value: "DIR", help: "the output directory" },
   list: { type: "boolean", help: "only list the steps" },
-  check: {
-    type: "boolean",
-    help: {
-      "": "write nothing, and exit with code 1 if a file is outdated",
-      render: "with --for: write nothing, and exit with code 1 if a file is outdated",
-    },
-  },
+  check: { type: "boolean", help: "write nothing, and exit with code 1 if a file is outdated" },
   name: { type: "string", value: "NAME", help: "the name of the package" },
   rounds: { type: "string", value: "NUMBER", help: "the number of measurements" },
   most: { type: "string", value: "10|100|1000", help: "with render and delivery: the maximum number of services" },
@@ -275,10 +191,3 @@ export const optionTable = {
 } as const satisfies Readonly<Record<string, OptionSpec>>;
 
 export type OptionName = keyof typeof optionTable;
-
-/** An option's line in the help of a command. */
-export function optionLine(name: OptionName, command: string): readonly [form: string, help: string] {
-  const { short, value, help }: OptionSpec = optionTable[name];
-  const form = `${short === undefined ? "   " : `-${short},`} --${name}${value === undefined ? "" : ` ${value}`}`;
-  return [form, typeof help === "string" ? help : (help[command] ?? help[""] ?? "")];
-}

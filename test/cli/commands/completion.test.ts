@@ -17,6 +17,12 @@ test.each([
   ["quorum up --engine ", "direct cli"],
   ["quorum job ", "list run"],
   ["quorum backup d", "drill"],
+  ["quorum backup -s prod run ", "all etcd"],
+  ["quorum backup --stack = prod ke", "keygen"],
+  ["quorum backup open a.age --", "--key --to --help"],
+  ["quorum backup run db/data --r", "--replace"],
+  ["quorum backup run etcd --r", ""],
+  ["quorum credentials create ", "deploy preview"],
   ["quorum render --out ", ""],
   ["npx other han", ""],
 ])("bash completes %j with %j", (line, expected) => {

@@ -32,7 +32,7 @@ it("up fills a stack's mirror with the stack's credentials, and fails immediatel
   };
   const configFile = join(directory, "stack.yaml");
   writeFileSync(configFile, stringify({ config }));
-  const options = readOptions("up", ["--stack", "images", "--config-file", configFile], ["stack", "config-file"]);
+  const options = readOptions("up", ["--stack", "images", "--config-file", configFile]);
 
   // The images of the stack's components are already there, so that their registries are not contacted.
   const read = loadStack("images", { configFile });
@@ -49,7 +49,7 @@ it("up fills a stack's mirror with the stack's credentials, and fails immediatel
 });
 
 it("a stack with local hosts that targets another cluster has no mirror, so nothing is copied", async () => {
-  const options = readOptions("up", ["--context", "kind"], ["stack", "context"]);
+  const options = readOptions("up", ["--context", "kind"]);
   const output: string[] = [];
   await mirrorImages(createRun(options, (line) => output.push(line)));
   expect(output).toEqual([]);
@@ -78,7 +78,7 @@ it("a mirror needs the images of the stack's version of Kubernetes, and none of 
     const { repository = "", tag = "" } = parseImage(imageReference(read.images.catalog, name, mirror.host)) ?? {};
     mirror.image(repository, tag === read.images.catalog["kube-proxy"]?.tag ? "v1.34.3" : tag, [name]);
   }
-  const options = readOptions("up", ["--stack", "images", "--config-file", configFile], ["stack", "config-file"]);
+  const options = readOptions("up", ["--stack", "images", "--config-file", configFile]);
   const output: string[] = [];
   await mirrorImages(createRun(options, (line) => output.push(line)));
   expect(output).toEqual([expect.stringContaining('"kubeadm config images list" of v1.34.3')]);

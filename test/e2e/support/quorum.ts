@@ -7,7 +7,7 @@ import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { runProcess } from "../../../src/system/process.ts";
 import { stateDir, projectRoot } from "../../../src/system/paths.ts";
 import { commands } from "../../../src/cli/command-table.ts";
-import { optionsOfUsages, usagesWith } from "../../../src/cli/options/usages.ts";
+import { findUsage, positionalsOf, usagesOf } from "../../../src/cli/options/usages.ts";
 
 export const kubeconfig = join(stateDir, "dev.kubeconfig");
 /** The output of `npm start` at the start of the run, for the tests that read it. */
@@ -35,12 +35,10 @@ export const readStart = () => JSON.parse(readFileSync(startRecord, "utf8")) as 
 
 /** Most tests read the lines about objects and steps, so commands that have --verbose get it. */
 export function verbose(args: readonly string[]): readonly string[] {
-  const command = commands[args[0] ?? ""];
-  if (command === undefined) return args;
-  const options = command.optionsByUsage
-    ? optionsOfUsages(command, usagesWith(command, args.slice(1, 2)))
-    : command.options;
-  return options.includes("verbose") ? [...args, "--verbose"] : args;
+  const [name = "", ...words] = positionalsOf(args);
+  const command = commands[name];
+  const usage = command && findUsage(usagesOf(name, command), words);
+  return usage?.options.includes("verbose") === true ? [...args, "--verbose"] : args;
 }
 
 /** Like `asTyped`, with --verbose. */
