@@ -2,7 +2,7 @@ import { describeEngine } from "../engine/choose-engine.ts";
 import type { UpOptions } from "../engine/engine.ts";
 import { deliveryFix } from "../engine/inventory/delivered.ts";
 import { workspace } from "../engine/stack-file/load-stack.ts";
-import { newOwner, writeOwner } from "../engine/stack-file/owner.ts";
+import { ensureStackOwner } from "../engine/stack-file/owner.ts";
 import { writeUnavailable } from "../engine/stack-file/unavailable.ts";
 import { registryRuns } from "../local/cluster-project.ts";
 import { usesLocalRegistry } from "../local/local-registry.ts";
@@ -67,11 +67,10 @@ export async function fillLocalRegistry({ options, stack, log }: Run): Promise<v
   writeUnavailable(workspace, stack.name, unavailable);
 }
 
-/** Before a repository's first deployment, writes the ID that identifies its stacks into Pulumi.yaml. */
+/** Before a repository's first deployment, creates the ID that identifies its stacks. */
 export function ensureOwner(run: Run): Run {
-  if (run.stack.config().owner !== undefined) return run;
-  run.log(writeOwner(workspace, newOwner(workspace)));
-  return { ...run, stack: run.stack.reload() };
+  const isWritten = ensureStackOwner(workspace, run.stack.options.source, run.stack.config().owner, run.log);
+  return isWritten ? { ...run, stack: run.stack.reload() } : run;
 }
 
 /** Finds the stack's engine for the steps that follow. @throws if this machine cannot use it */

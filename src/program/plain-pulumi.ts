@@ -8,11 +8,13 @@ import { encryptedPaths, withEncrypted } from "../config/encrypted.ts";
 import { fromHome } from "../config/home-path.ts";
 import { isOffline } from "../config/offline.ts";
 import { applyOverrides, flatten } from "../config/overrides.ts";
+import { cloneOwner, ownerKey } from "../config/owner-note.ts";
 import { encryptedProblems, parseValue } from "../config/parse.ts";
 import { runnerOf } from "../config/runner.ts";
 import { readStackFile, type StackFile } from "../config/stack-file.ts";
 import { rememberStackFiles } from "../config/stack-lines.ts";
 import { mergeBases } from "./merge-bases.ts";
+import { isPulumiEngine } from "./supervisor.ts";
 import { renamedProblem, sectionPrefix } from "../config/stack-keys.ts";
 import { thisMachine, unsupportedReasons } from "../system/machine-facts.ts";
 import { registryRuns } from "../local/cluster-project.ts";
@@ -32,6 +34,9 @@ type Sections = Readonly<Record<string, unknown>>;
 export async function preparePlainPulumi(stack: string, directory = projectRoot): Promise<LocalNodes | undefined> {
   const runner = runnerOf(pulumi.runtime.allConfig());
   if (runner === "direct" || isOffline(pulumi.runtime.allConfig())) return undefined;
+  // Pulumi passes only an owner that is in Pulumi.yaml or the stack file.
+  const owner = isPulumiEngine() ? cloneOwner(directory) : undefined;
+  if (owner !== undefined) overwriteConfig({ [ownerKey]: owner, ...pulumi.runtime.allConfig() });
   if (runner === undefined) {
     const file = join(directory, `Pulumi.${stack}.yaml`);
     mergeBases(file, stack, checkStackFile(file, pulumi.runtime.allConfig()));

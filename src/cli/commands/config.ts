@@ -1,6 +1,7 @@
 import { Document, isCollection, isNode } from "yaml";
 import { mapSecrets } from "../../config/encrypted.ts";
 import { ephemeralKey, isEphemeral } from "../../config/ephemeral.ts";
+import { ownerKey, ownerNote } from "../../config/owner-note.ts";
 import { parseValue } from "../../config/parse.ts";
 import { sourceOfKey } from "../../config/stack-lines.ts";
 import { isMapping, mapValues } from "../../plan/util/index.ts";
@@ -15,8 +16,10 @@ export function config(argv: string[]): Promise<number> {
   const { stack } = createRun(options);
   const own = stack.sections();
   const sections = hidden(withoutSecrets({ ...mapValues(stack.options.source.project.defaults, parseValue), ...own }));
+  const { notedOwner } = stack.options.source.project;
+  const projectFile = (key?: string) => (key === ownerKey && notedOwner !== undefined ? ownerNote : "Pulumi.yaml");
   const sourceOf = (path: readonly string[]): string =>
-    Object.hasOwn(own, path[0] ?? "") ? (sourceOfKey(path.join(".")) ?? derived(own)) : "Pulumi.yaml";
+    Object.hasOwn(own, path[0] ?? "") ? (sourceOfKey(path.join(".")) ?? derived(own)) : projectFile(path[0]);
   const values = leavesOf(sections, []).map(({ path, value }) => ({ path, value, source: sourceOf(path) }));
   if (options.json) printJson({ stack: stack.name, values });
   else {
