@@ -78,7 +78,7 @@ function columns(rows: readonly Row[], width = Math.max(...rows.map(([term]) => 
   return rows.map(([term, text]) => `  ${term.padEnd(width)}  ${wrap(text, width + 4)}`).join("\n");
 }
 
-/** Breaks a text that starts in the column `indent` between its words. */
+/** Wraps a string that starts in the column `indent` to the width of the screen. */
 function wrap(text: string, indent = 0): string {
   const lines = text.match(new RegExp(`\\S.{0,${screenColumns - indent - 1}}(?= |$)|\\S+`, "g")) ?? [];
   return lines.join(`\n${" ".repeat(indent)}`);
