@@ -1,6 +1,5 @@
 import { isMapping, parseJson, valueAt } from "../plan/util/index.ts";
-import { sections } from "./schema/sections.ts";
-import { sectionPrefix } from "./stack-keys.ts";
+import { isSectionName, sectionPrefix } from "./stack-keys.ts";
 import type { Raw } from "./values.ts";
 
 /** The path of keys to a value, such as `["services", "web", "args", "1"]`. */
@@ -10,6 +9,16 @@ const key = "quorum-run:encrypted";
 
 /** Whether a value of a stack file is `{ secure: … }`. */
 export const isSecure = (value: unknown): boolean => isMapping(value) && Object.keys(value).join() === "secure";
+
+/** Whether a value is the written one, in which `{ secure: … }` stands for any value. */
+export function isWrittenAs(value: unknown, written: unknown): boolean {
+  if (isSecure(written)) return true;
+  if (typeof value !== "object" || value === null) return String(value) === String(written);
+  if (typeof written !== "object" || written === null) return false;
+  return Object.keys({ ...value, ...written }).every((key) =>
+    isWrittenAs(valueAt(value, [key]), valueAt(written, [key])),
+  );
+}
 
 /** The paths of `{ secure: … }` in a value of a stack file. */
 export function encryptedPaths(value: unknown, path: ValuePath = []): ValuePath[] {
@@ -43,7 +52,7 @@ export function withEncrypted<Values extends Readonly<Record<string, unknown>>>(
 ): Values {
   const ours = paths.flatMap(([name = "", ...path]) => {
     const section = name.startsWith(`${sectionPrefix}:`) ? name.slice(sectionPrefix.length + 1) : "";
-    return Object.hasOwn(sections, section) ? [[section, ...path]] : [];
+    return isSectionName(section) ? [[section, ...path]] : [];
   });
   return ours.length === 0 ? values : { ...values, [key]: JSON.stringify(ours) };
 }

@@ -1,8 +1,39 @@
 import { didYouMean, type Problem, problemAt } from "../plan/util/index.ts";
-import { sections } from "./schema/sections.ts";
+import type { SectionName } from "./schema/sections.ts";
 
 /** Namespace of the program's configuration keys, regardless of the name of a copy of this project. */
 export const sectionPrefix = "quorum";
+
+/** The names of the sections, for commands that do not load their schemas. */
+const sectionNames: Readonly<Record<SectionName, true>> = {
+  extends: true,
+  ephemeral: true,
+  edition: true,
+  owner: true,
+  platform: true,
+  images: true,
+  services: true,
+  jobs: true,
+  manifests: true,
+  charts: true,
+  namespaces: true,
+  security: true,
+  storage: true,
+  allowEmptyVolumes: true,
+  backup: true,
+  ingress: true,
+  loadBalancer: true,
+  registry: true,
+  monitoring: true,
+  mesh: true,
+  ui: true,
+  controlPlane: true,
+  patches: true,
+  delivery: true,
+  policy: true,
+};
+
+export const isSectionName = (name: string): boolean => Object.hasOwn(sectionNames, name);
 
 /** The content of `config:`, each key with its prefix. */
 export function withPrefixes(config: Readonly<Record<string, unknown>>): Record<string, unknown> {
@@ -34,7 +65,7 @@ export function stackKeyProblems(document: object, config: object, projectName: 
 export function renamedProblem(key: string, projectName: string): Problem | undefined {
   const [prefix, name] = split(key, "");
   const [section = ""] = name.split(".");
-  if (prefix !== projectName || prefix === sectionPrefix || !Object.hasOwn(sections, section)) return undefined;
+  if (prefix !== projectName || prefix === sectionPrefix || !isSectionName(section)) return undefined;
   const details = {
     rule: `is ignored, as keys start with ${sectionPrefix}: regardless of the project's name`,
     fix: `write ${sectionPrefix}:${name}`,
@@ -46,8 +77,7 @@ export function renamedProblem(key: string, projectName: string): Problem | unde
 function outerProblem(key: string, inside: readonly string[], project: string): Problem | undefined {
   if (pulumisKeys.includes(key)) return undefined;
   const [prefix, name] = split(key, project);
-  const isSection =
-    Object.hasOwn(sections, name) && ![name, `${project}:${name}`].some((item) => inside.includes(item));
+  const isSection = isSectionName(name) && ![name, `${project}:${name}`].some((item) => inside.includes(item));
   if (key.includes(":") ? isNear(prefix, project) : isSection)
     return problemAt(key, {
       rule: "is next to config:, where it has no effect",

@@ -1,7 +1,6 @@
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { unreachableReason } from "../oci/reach.ts";
-import { tagBases } from "./build-bases.ts";
 import { findProgram } from "./packages.ts";
 import { ensureDir, removeIfEmpty, socketDir, stateDir } from "../system/paths.ts";
 import { tryRun } from "../system/run.ts";
@@ -17,7 +16,7 @@ const sharedDirectories = ["/run/docker", "/run/containerd"];
 /** If Docker Hub is unreachable, builds use the base images in the local registry. */
 async function mirrorOptions(): Promise<string[]> {
   if (!registryRuns() || (await unreachableReason("docker.io")) === undefined) return [];
-  await tagBases();
+  await (await import("./build-bases.ts")).tagBases();
   return [`--registry-mirror=http://127.0.0.1:${registryPort}`];
 }
 

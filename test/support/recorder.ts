@@ -4,13 +4,8 @@ import type { RegisterResourceOutputsRequest, RegisterResourceRequest } from "@p
 import { type ClusterRecordFile, withRecord } from "../../src/config/record-file.ts";
 import { type ValuePath, withEncrypted } from "../../src/config/encrypted.ts";
 import { withRunner } from "../../src/config/runner.ts";
-import {
-  decode,
-  encode,
-  createUrn,
-  readRegistration,
-  type Registration,
-} from "../../src/engine/runtime/registration.ts";
+import { createUrn, type Registration } from "../../src/engine/runtime/registration.ts";
+import { decode, encode, readRegistration } from "../../src/engine/runtime/wire-format.ts";
 
 export interface RecordOptions {
   /** In a preview the monitor returns neither IDs nor computed outputs. @default false */

@@ -1,11 +1,9 @@
-import { defaultsOfValues } from "../../config/schema/editions.ts";
 import { list } from "../../plan/util/index.ts";
 import { twoAtATime } from "../../system/concurrency.ts";
 import { type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
 import { diffObjects, shortPath } from "../runtime/object-diff.ts";
 import type { KubeObject } from "../runtime/objects.ts";
-import type { PulumiConfig } from "../stack-file/read-stack.ts";
 import { fieldsOf, type ManagedFields, managersOf, mergeFields, transferFields, withoutFields } from "./adopt.ts";
 
 /*
@@ -112,10 +110,6 @@ export function takeKubectlFields(live: KubeObject): KubeObject {
     ];
   });
   return transferFields({ ...live, metadata: { ...live.metadata, managedFields } }, "quorum", []);
-}
-
-export function removesKubectlFields({ values }: PulumiConfig): boolean {
-  return defaultsOfValues(values).removesKubectlFields;
 }
 
 /** `! web has env[DEBUG] from kubectl; up removes it`. Values are not shown, as they may be secrets. */

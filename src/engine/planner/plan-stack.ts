@@ -1,11 +1,12 @@
 import { dataRulesOf } from "../../config/data-rules.ts";
-import { findKubectlFields, removesKubectlFields } from "../inventory/kubectl-fields.ts";
+import { findKubectlFields } from "../inventory/kubectl-fields.ts";
 import type { StackHome } from "../inventory/stack-home.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
 import { type Session, unchangedCache } from "../session/session.ts";
 import type { Wave } from "../runtime/waves.ts";
 import { type ChangePlan, type ObjectChange, planChanges, type PulumiStack } from "./changes.ts";
 import { findReruns } from "./failed-jobs.ts";
+import { defaultsOfValues } from "../../config/schema/editions.ts";
 
 /** Plans the changes of a session's objects, including the fields that kubectl added to them and the failed jobs that run again. Changes nothing. */
 export async function planStack(
@@ -26,7 +27,7 @@ export async function planStack(
     pulumi,
   );
   const found = await findKubectlFields(kubectl, plan.changes);
-  const areRemoved = removesKubectlFields(session.config);
+  const areRemoved = defaultsOfValues(session.config.values).removesKubectlFields;
   const reruns = await findReruns(kubectl, plan.changes);
   const changes = plan.changes.map((change): ObjectChange => {
     const { desired } = change;

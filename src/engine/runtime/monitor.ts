@@ -7,17 +7,8 @@ import type {
 } from "@pulumi/pulumi/proto/resource_pb.js";
 import { mapValues } from "../../plan/util/index.ts";
 import { computeFix, type CliOnlyRequest, refuseOptions, unsupported } from "./cli-only.ts";
-import {
-  decode,
-  encode,
-  asImage,
-  imageType,
-  createUrn,
-  readRegistration,
-  type Registration,
-  SecretValue,
-  unknown,
-} from "./registration.ts";
+import { asImage, imageType, createUrn, type Registration, SecretValue, unknown } from "./registration.ts";
+import { decode, encode, readRegistration } from "./wire-format.ts";
 
 /** The result of creating a resource. Missing outputs default to the inputs in `up`, and are unknown in a preview. */
 export interface Outcome {

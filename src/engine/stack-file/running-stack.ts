@@ -1,8 +1,8 @@
 import { join } from "node:path";
-import { isSecure } from "../../config/encrypted.ts";
+import { isWrittenAs } from "../../config/encrypted.ts";
 import { parseValue } from "../../config/parse.ts";
 import { sectionPrefix } from "../../config/stack-keys.ts";
-import { attempt, valueAt } from "../../plan/util/index.ts";
+import { attempt } from "../../plan/util/index.ts";
 import { Stack, workspace } from "./load-stack.ts";
 import type { PulumiConfig, StackSource } from "./read-stack.ts";
 
@@ -38,13 +38,4 @@ function sectionsOf({ stack, values, secretKeys }: PulumiConfig): StackSource["v
     return [[key, secretKeys.includes(key) ? { secure: "unset" } : value]];
   });
   return Object.fromEntries(sections);
-}
-
-function isWrittenAs(value: unknown, written: unknown): boolean {
-  if (isSecure(written)) return true;
-  if (typeof value !== "object" || value === null) return String(value) === String(written);
-  if (typeof written !== "object" || written === null) return false;
-  return Object.keys({ ...value, ...written }).every((key) =>
-    isWrittenAs(valueAt(value, [key]), valueAt(written, [key])),
-  );
 }

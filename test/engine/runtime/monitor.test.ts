@@ -2,8 +2,6 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { DirectMonitor, showOutput } from "../../../src/engine/runtime/monitor.ts";
 import {
-  decode,
-  encode,
   createUrn,
   type Registration,
   SecretValue,
@@ -11,6 +9,7 @@ import {
   unknownPaths,
 } from "../../../src/engine/runtime/registration.ts";
 import { runProgram } from "../../../src/engine/runtime/run-program.ts";
+import { decode, encode } from "../../../src/engine/runtime/wire-format.ts";
 
 const program = join(import.meta.dirname, "../fixtures/objects.ts");
 const config = {

@@ -2,9 +2,9 @@ import { isDeepStrictEqual } from "node:util";
 import type { Provider } from "@pulumi/pulumi/provider/provider.js";
 import server from "@pulumi/pulumi/provider/server.js";
 import { type HostAddress, Ssh } from "../../../../src/engine/hosts/ssh.ts";
-import { decode } from "../../../../src/engine/runtime/registration.ts";
 import { workspace } from "../../../../src/engine/stack-file/load-stack.ts";
 import { shellQuote } from "../../../../src/plan/util/index.ts";
+import { decode } from "../../../../src/engine/runtime/wire-format.ts";
 
 /** Stands in for Pulumi's command provider: it runs remote commands by SSH, and again if any input has changed. */
 interface Command {

@@ -3,8 +3,8 @@ import { isDeepStrictEqual } from "node:util";
 import type { Provider } from "@pulumi/pulumi/provider/provider.js";
 import server from "@pulumi/pulumi/provider/server.js";
 import { contextHash } from "../../../../components/image/context-hash.ts";
-import { decode } from "../../../../src/engine/runtime/registration.ts";
 import { run } from "../../../../src/system/run.ts";
+import { decode } from "../../../../src/engine/runtime/wire-format.ts";
 
 /**
  * Stands in for Pulumi's Docker provider, which cannot be built from a Go module: it builds and pushes a `docker.Image` with the Docker CLI.

@@ -2,10 +2,10 @@ import { isDeepStrictEqual } from "node:util";
 import { runtime } from "@pulumi/pulumi";
 import type { DiffResult, Provider } from "@pulumi/pulumi/provider/provider.js";
 import server from "@pulumi/pulumi/provider/server.js";
-import { decode } from "../../../../src/engine/runtime/registration.ts";
 import { binaryPath } from "../../../../src/local/toolchain/programs.ts";
 import { isMapping, mapValues, valueAt } from "../../../../src/plan/util/index.ts";
 import { runProcess } from "../../../../src/system/process.ts";
+import { decode } from "../../../../src/engine/runtime/wire-format.ts";
 
 /**
  * Stands in for the releases of Pulumi's Kubernetes provider that are newer than its Go module. It applies objects with kubectl to the
