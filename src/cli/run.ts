@@ -1,20 +1,19 @@
 import type { Counts, Outputs } from "../engine/engine.ts";
 import { Stack, workspace } from "../engine/stack-file/load-stack.ts";
-import { replacedSections } from "../engine/stack-file/read-stack.ts";
+import { replacedSections, type StackSource } from "../engine/stack-file/read-stack.ts";
 import type { HostCheck } from "./control-plane/host-check.ts";
 import type { Options } from "./options/options.ts";
 import { type Log, printLine, printToStderr } from "./output.ts";
 import { parseValue } from "../config/parse.ts";
 import { backendAddress } from "../engine/stack-file/backend.ts";
 import { findPulumi } from "../engine/stack-file/find-pulumi.ts";
-import { lastContext } from "../local/tool-clusters.ts";
-import { attempt, isMapping, type Problem } from "../plan/util/index.ts";
-import { thisMachine, unsupportedReasons } from "../system/machine-facts.ts";
+import { attempt, type Problem } from "../plan/util/index.ts";
 import { refuseAmbiguous, refuseOtherSelection } from "./options/choose-stack.ts";
 import type { StackEngine } from "./open-engine.ts";
 import type { Checkout, Release } from "./releases/release.ts";
 import type { StoreChanges } from "./secrets/save-secrets.ts";
 import type { OffNodes } from "../engine/kubernetes/off-nodes.ts";
+import { stackLine } from "./stack-line.ts";
 
 /** One run of a command: what its steps get. */
 export interface Run {
@@ -54,38 +53,36 @@ export type Step = ((run: Run) => Run | Promise<Run>) | ((run: Run) => void | Pr
  * Reads the stack that the options name, and prints it with its cluster.
  *
  * @param announce prints that line; `printLine` for a command whose standard output is no data
+ * @param files replaces the content of the stack's files
  * @throws naming the file, if it is missing or has problems; if it is unclear which stack is meant
  */
-export function createRun(options: Options, log: Log = printLine, announce: Log = printToStderr): Run {
+export function createRun(
+  options: Options,
+  log: Log = printLine,
+  announce: Log = printToStderr,
+  files?: StackSource,
+): Run {
   const { configFile, context, registry, stackOrigin } = options;
   if (registry !== undefined && context === undefined)
     throw new Error(
       "--registry is for another cluster than the stack's; add --context NAME, or set quorum:images.registry",
     );
   if (stackOrigin === "default" && configFile === undefined) refuseAmbiguous(options.stack, workspace.root);
-  const stack = new Stack({ stack: options.stack, configFile, context, registry });
+  const stack = new Stack({ stack: options.stack, configFile, context, registry, source: files });
   const maySelect = stackOrigin === "default" && options.hasEngine === true && options.engine !== "direct";
   const pulumi = maySelect ? findPulumi() : undefined;
   if (pulumi !== undefined && backendAddress(workspace) !== undefined)
     refuseOtherSelection(stack.name, workspace.root, pulumi);
-  announce(`stack ${stack.name}${stackOrigin === "PULUMI_STACK" ? " (from PULUMI_STACK)" : ""}${clusterOf(stack)}`);
+  announce(
+    stackLine(
+      options,
+      attempt(() => parseValue(stack.values().values["quorum:controlPlane"] ?? "{}")),
+    ),
+  );
   const { source } = stack.options;
   for (const warning of [...replacedSections(source), ...(source.emptyKeys?.warnings ?? [])])
     printToStderr(`warning: ${warning}`);
   return { options, stack, log };
-}
-
-/** From values that are not validated yet: `up` and `pull` can repair a stack file first. */
-function clusterOf(stack: Stack): string {
-  const section = attempt(() => parseValue(stack.values().values["quorum:controlPlane"] ?? "{}"));
-  const { mode, local, context, clusterName } = isMapping(section) ? section : {};
-  if (typeof context === "string") return ` on context ${context}`;
-  if (mode !== "kubeadm") return "";
-  if (local !== true) return ` on its own hosts${typeof clusterName === "string" ? `, cluster ${clusterName}` : ""}`;
-  if (unsupportedReasons(thisMachine()).length === 0) return " on the local cluster";
-  // Until there is one, `chooseCluster` reports its choice.
-  const instead = lastContext(stack.name);
-  return instead === undefined ? "" : ` on context ${instead}`;
 }
 
 /** @param steps with `false` for each one that does not apply */

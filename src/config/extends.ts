@@ -26,7 +26,7 @@ export const isComposed = (own: Sections): boolean =>
  * @param own the sections of `file`
  * @throws InputError for a missing file, a cycle, and keys that a stack cannot inherit
  */
-export function readBases(file: string, own: Sections, projectName: string): Base[] {
+export function readBases(file: string, own: Sections, projectName: string, readFile = readStackFile): Base[] {
   const bases = new Map<string, Base>();
   const nameOf = (path: string) => relative(dirname(file), path).replaceAll(sep, "/");
   const visit = (path: string, sections: Sections, chain: readonly string[]): void => {
@@ -45,7 +45,7 @@ export function readBases(file: string, own: Sections, projectName: string): Bas
         fail(`that is a cycle: ${cycle}`, "remove one of these", name);
       }
       if (bases.has(real)) continue;
-      const read = readStackFile(base, projectName, nameOf(base));
+      const read = readFile(base, projectName, nameOf(base));
       const found = { ...read, sections: withPrefixes(read.config) };
       withLineNumbers(() => refuse(read.name, [...read.problems, ...notInherited(found, own)]), [read]);
       withLineNumbers(() => visit(base, found.sections, [...chain, real]), [read]);

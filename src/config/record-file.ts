@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename } from "node:path";
 import { stringify } from "yaml";
 import type { ClusterRecord } from "../plan/cluster/index.ts";
 import type { ExistingMonitoring } from "../plan/monitoring/existing/index.ts";
@@ -21,11 +21,6 @@ export interface ClusterRecordFile extends ClusterRecord {
 
 /** Format of the files that are written. Format 1 has no `id`, and 2 no `apiVersions` and `nodePlatforms`. */
 export const recordFormat = 3;
-
-/** The record of a stack's cluster, which is next to the stack file. */
-export function recordFile(stackFile: string, stack: string): string {
-  return join(dirname(stackFile), `cluster.${stack}.yaml`);
-}
 
 /** @returns undefined if there is no such file. @throws InputError with each wrong key */
 export function readRecord(file: string): ClusterRecordFile | undefined {

@@ -18,8 +18,12 @@ export interface StackFile extends ParsedFile {
 }
 
 /** @param projectName the project's name in Pulumi.yaml, which Pulumi uses as the prefix of keys without one */
-export function readStackFile(file: string, projectName: string, what = basename(file)): StackFile {
-  const text = readTextFile(file);
+export function readStackFile(
+  file: string,
+  projectName: string,
+  what = basename(file),
+  text = readTextFile(file),
+): StackFile {
   const document = parseYamlDocument(text, what);
   const value = asMap(yamlValue(document, { text, what }) ?? {}, what);
   const config = asMap(value["config"] ?? {}, `${what}: config`);

@@ -33,6 +33,8 @@ export interface KubectlCall {
   readonly evenIfInterrupted?: boolean;
   /** @default the client's */
   readonly timeoutSeconds?: number;
+  /** Kills kubectl, whose own timeout does not apply to `exec`. */
+  readonly signal?: AbortSignal;
   /** Whether the command can be repeated after a transient error. @default by its verb */
   readonly idempotent?: boolean;
 }
@@ -144,6 +146,7 @@ export class KubectlClient {
     const ends = performance.now() + (timeoutSeconds ?? outageSeconds) * 1000;
     for (let attempt = 1; ; attempt++) {
       const result = await runProcess(this.#settings.path, this.#withCluster(argv), call);
+      if (result.code !== 0 && call.signal?.aborted === true) return { ...result, stderr: "no answer in time" };
       const message = result.code === 0 ? "" : aboutApiServer(errorLines(result.stderr));
       if (!noConnection.test(message) && !transient.test(message)) {
         this.#hasResponded = true;

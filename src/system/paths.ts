@@ -3,11 +3,15 @@ import { mkdirSync, rmdirSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { projectRoot } from "../roots/index.ts";
+import type { Workspace } from "./files.ts";
 
 export { packageRoot, projectRoot } from "../roots/index.ts";
 
 /** The project's state; `reset` removes the files that `src/local/` put there. */
 export const stateDir = join(projectRoot, ".quorum");
+
+/** The user's project. */
+export const workspace: Workspace = { root: projectRoot, stateDir };
 
 /** Build cache shared by all projects: binaries, root file systems, the registry's images. Keyed by content. */
 export const cacheDir = join(process.env["XDG_CACHE_HOME"] ?? join(homedir(), ".cache"), "quorum");

@@ -1,10 +1,9 @@
-import type { Config } from "../../config/parse.ts";
-import { secondsBetween, serviceNamespaces, subjectOf } from "../../engine/diagnosis/cause.ts";
+import { secondsBetween, subjectOf } from "../../engine/diagnosis/cause.ts";
 import { diagnose, type Diagnosis } from "../../engine/diagnosis/diagnose.ts";
 import { Evidence } from "../../engine/diagnosis/evidence.ts";
 import { unkeptDatabases } from "../../engine/diagnosis/sqlite.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
-import { servingKinds, specOf, statusOf } from "../../engine/kubernetes/live-fields.ts";
+import { hasEnded, servingKinds, specOf, statusOf, trueCondition } from "../../engine/kubernetes/live-fields.ts";
 import { hasSucceeded, readinessOf } from "../../engine/kubernetes/readiness.ts";
 import { runningPodOf, selects } from "../../engine/kubernetes/workload-pods.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
@@ -13,6 +12,8 @@ import { mapLimited } from "../../system/concurrency.ts";
 import { allKinds, type LiveMember, type Member, readMembers } from "./live-app.ts";
 import { editedPaths } from "../../engine/inventory/kubectl-fields.ts";
 import { shortPath } from "../../engine/runtime/object-diff.ts";
+import type { Outline, OutlinedMember } from "../running/outline.ts";
+import { downNodes, strandedLines } from "./down-nodes.ts";
 
 /** A row of `status`, and an item of its JSON. */
 export interface WorkloadStatus {
@@ -35,9 +36,13 @@ export interface WorkloadStatus {
 
 export interface StatusSettings {
   readonly kubectl: Kubectl;
-  readonly config: Config;
-  /** Whether to look for blocked connections in the ready pods of a member. */
-  readonly checksConnections: (member: Member) => boolean;
+  readonly outline: Outline;
+  /** Whether the user has named the members. */
+  readonly isNamed: boolean;
+  /** Whether to look for blocked connections in the ready pods of all members, and not only of those with an unknown address. */
+  readonly checksAll: boolean;
+  /** The longest wait for a node's answer. */
+  readonly nodeSeconds: number;
 }
 
 /** Workloads that are diagnosed at a time: each may need processes. */
@@ -45,15 +50,32 @@ const batchSize = 12;
 /** Up to this number of members, all are searched for SQLite databases, with a process in one pod of each. */
 const searchedMembers = 20;
 
-export async function readStatus(members: readonly Member[], settings: StatusSettings): Promise<WorkloadStatus[]> {
-  const { kubectl, config, checksConnections } = settings;
-  const [evidence, services] = [new Evidence(kubectl), serviceNamespaces(config)];
-  const rowsOf = async (member: LiveMember): Promise<WorkloadStatus[]> => {
+export async function readStatus(
+  members: readonly OutlinedMember[],
+  settings: StatusSettings,
+): Promise<{ workloads: WorkloadStatus[]; nodeWarnings: string[] }> {
+  const { kubectl, outline, isNamed, checksAll, nodeSeconds } = settings;
+  const evidence = new Evidence(kubectl, new Map(), nodeSeconds);
+  const services = new Map(
+    outline.members
+      .toReversed()
+      .flatMap(({ kind, name, namespace }) => (kind === "service" ? [[name, namespace] as const] : [])),
+  );
+  const live = await readMembers(kubectl, members, allKinds, ["--show-managed-fields"]);
+  const down = await readDownNodes(
+    live.flatMap(({ pods }) => pods),
+    outline,
+    evidence,
+  );
+  evidence.skipNodes(down.keys());
+  const isExpected = ({ name, isOptional }: OutlinedMember): boolean =>
+    isOptional !== true || (isNamed && members.filter((member) => member.name === name).length === 1);
+  const rowsOf = async (member: LiveMember & OutlinedMember): Promise<WorkloadStatus[]> => {
     const { name, kind, pods } = member;
     const shown = shownWorkloads(member);
-    if (shown.length === 0) return absent(member, config);
+    if (shown.length === 0) return isExpected(member) || member.workloads.length > 0 ? absent(member) : [];
     const rows = shown.map(async (workload) => {
-      const checks = checksConnections(member);
+      const checks = checksAll || member.hasUnknownAddress;
       const subject = subjectOf(workload, services);
       const pod =
         kind !== "job" && (checks || members.length <= searchedMembers) ? runningPodOf(workload, pods) : undefined;
@@ -62,19 +84,46 @@ export async function readStatus(members: readonly Member[], settings: StatusSet
         pod === undefined ? [] : unkeptDatabases(subject, pod, evidence),
       ]);
       const title = kind === "entry" ? `${name}/${workload.metadata.name}` : subject.name;
+      const row = rowOf(workload, pods, diagnosis);
+      const stranded = ["ready", "paused", "done"].includes(row.state)
+        ? []
+        : strandedLines(
+            title,
+            pods.filter((each) => selects(workload, each)),
+            down,
+          );
       return {
         name: title,
         kind,
-        ...rowOf(workload, pods, diagnosis),
+        ...row,
+        ...(stranded.length > 0 && { state: "node down", problems: [...stranded, ...row.problems] }),
         ...(warnings.length > 0 && { warnings }),
         ...kubectlFieldsOf(member.workloads.find((each) => each.kind === "CronJob" && kind === "job") ?? workload),
       };
     });
     return Promise.all(rows);
   };
-  return (
-    await mapLimited(await readMembers(kubectl, members, allKinds, ["--show-managed-fields"]), batchSize, rowsOf)
-  ).flat();
+  const workloads = (await mapLimited(live, batchSize, rowsOf)).flat();
+  const silent = evidence.silentNodes.map((node) => [node, "does not answer, so its pods may be down"] as const);
+  const nodeWarnings = [...down, ...silent].map(
+    ([node, state]) => `node ${node} ${state}; check that host and its kubelet`,
+  );
+  return { workloads, nodeWarnings };
+}
+
+/** An existing cluster can have thousands of nodes, so there only those of the pods that are not ready count. */
+async function readDownNodes(
+  pods: readonly KubeObject[],
+  { hasOwnHosts }: Outline,
+  evidence: Evidence,
+): Promise<Map<string, string>> {
+  const unready = pods.filter((pod) => !hasEnded(pod) && trueCondition(pod, "Ready") === undefined);
+  const suspects = new Set(unready.flatMap((pod) => specOf(pod).nodeName ?? []));
+  const nodes = hasOwnHosts || suspects.size > 0 ? await evidence.list("nodes") : [];
+  return downNodes(
+    nodes?.filter(({ metadata }) => hasOwnHosts || suspects.has(metadata.name)),
+    unready,
+  );
 }
 
 function kubectlFieldsOf(workload: KubeObject): Pick<WorkloadStatus, "kubectlFields"> {
@@ -89,7 +138,7 @@ function shownWorkloads({ kind, workloads }: LiveMember): KubeObject[] {
   return serving.toSorted((a, b) => a.metadata.name.localeCompare(b.metadata.name));
 }
 
-function absent({ name, kind, workloads }: LiveMember, config: Config): WorkloadStatus[] {
+function absent({ name, kind, workloads, isScheduled }: LiveMember & OutlinedMember): WorkloadStatus[] {
   const row = { name, kind, restarts: 0, problems: [] };
   if (kind === "entry") return [];
   const [cronJob] = workloads;
@@ -98,7 +147,7 @@ function absent({ name, kind, workloads }: LiveMember, config: Config): Workload
       { ...row, state: specOf(cronJob).suspend === true ? "suspended" : "scheduled", ...kubectlFieldsOf(cronJob) },
     ];
   // A finished job may have been deleted by its TTL.
-  if (kind === "job" && config.jobs[name]?.schedule === undefined) return [{ ...row, state: "no run" }];
+  if (kind === "job" && !isScheduled) return [{ ...row, state: "no run" }];
   return [{ ...row, state: "missing", problems: [`${name} is not deployed; run npx quorum up`] }];
 }
 

@@ -1,6 +1,7 @@
 import { getPermitted, type KubectlCaller } from "../../engine/kubernetes/read-objects.ts";
 import { parseQuantity } from "../../plan/objects/index.ts";
 import type { Member } from "./live-app.ts";
+import { NoResponseError } from "../../system/kubectl.ts";
 
 /** The highest current use among the pods of a service. */
 export interface CurrentUsage {
@@ -17,7 +18,16 @@ export async function readCurrentUsage(
   kubectl: KubectlCaller,
   { name, namespace }: Member,
 ): Promise<CurrentUsage | undefined> {
-  const pods = await getPermitted<PodMetrics>(kubectl, ["pods.metrics.k8s.io", "-n", namespace, "-l", `app=${name}`]);
+  const pods = await getPermitted<PodMetrics>(kubectl, [
+    "pods.metrics.k8s.io",
+    "-n",
+    namespace,
+    "-l",
+    `app=${name}`,
+  ]).catch((error: unknown): undefined => {
+    // metrics-server may have been on a node that is down.
+    if (!(error instanceof NoResponseError)) throw error;
+  });
   const own = (pods ?? []).flatMap(({ containers }) => containers.filter((container) => container.name === name));
   if (own.length === 0) return undefined;
   const highest = (resource: "cpu" | "memory") =>

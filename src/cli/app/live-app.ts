@@ -38,8 +38,7 @@ export function membersOf({ services, jobs, manifests, charts, namespaces }: Con
 }
 
 /** The members with these names; all without a name. @throws for an unknown name */
-export function selectMembers(config: Config, names: readonly string[]): Member[] {
-  const all = membersOf(config);
+export function selectMembers<Item extends Member>(all: readonly Item[], names: readonly string[]): readonly Item[] {
   const known = all.map(({ name }) => name);
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined) {
@@ -65,12 +64,12 @@ function belongsTo({ name, kind, namespace }: Member, object: KubeObject): boole
  * @param kinds what to read, for a caller that needs less
  * @param flags of `kubectl get`
  */
-export async function readMembers(
+export async function readMembers<Item extends Member>(
   kubectl: Kubectl,
-  members: readonly Member[],
+  members: readonly Item[],
   kinds: string = allKinds,
   flags: readonly string[] = [],
-): Promise<LiveMember[]> {
+): Promise<(Item & LiveMember)[]> {
   const [only] = members.length === 1 ? members : [];
   // Only the pods of an entry have its label.
   const selector = only === undefined || only.kind === "entry" ? [] : ["-l", `${labelOf[only.kind]}=${only.name}`];

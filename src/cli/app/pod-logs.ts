@@ -1,8 +1,8 @@
 import type { ChildProcess } from "node:child_process";
 import { createInterface } from "node:readline";
 import { logMask, plainText } from "../../engine/diagnosis/log-mask.ts";
-import { type Kubectl, KubectlError } from "../../engine/kubernetes/kubectl.ts";
-import { type ContainerStatus, podSpecOf, statusOf } from "../../engine/kubernetes/live-fields.ts";
+import { isNodeFailure, type Kubectl, KubectlError, NoResponseError } from "../../engine/kubernetes/kubectl.ts";
+import { type ContainerStatus, podSpecOf, specOf, statusOf } from "../../engine/kubernetes/live-fields.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { mapLimited } from "../../system/concurrency.ts";
 import { endOf } from "../../system/process.ts";
@@ -21,6 +21,8 @@ export interface LogSettings {
   readonly print: (line: LogLine) => void;
   /** Whether a log is printed although its pod's Secrets cannot be read to mask them. */
   readonly showsUnmasked: boolean;
+  /** Reports a log that its node does not deliver, so that the others are still printed. @default that is an error */
+  readonly warn?: (line: string) => void;
   /** Earlier lines are omitted. @default none */
   readonly since?: Date | undefined;
 }
@@ -69,7 +71,11 @@ export class PodLogs {
         this.#settings.kubectl.call([...this.#args(source), `--tail=${tail}`, ...flags]).catch((error: unknown) => {
           // The pod or its previous container has just been deleted.
           if (error instanceof KubectlError && /NotFound|BadRequest/.test(error.message)) return "";
-          throw error;
+          const { warn } = this.#settings;
+          if (warn === undefined || !(error instanceof NoResponseError || isNodeFailure(error))) throw error;
+          const { nodeName = "" } = specOf(source.pod);
+          if (flags.length === 0) warn(`the log of ${source.name} is missing, as no answer came from node ${nodeName}`);
+          return "";
         }),
       );
       const [parse, ...texts] = await Promise.all([this.#parserOf(source), ...runs]);

@@ -1,10 +1,9 @@
 import { refuseUnfinishedRestores } from "../../engine/inventory/data-guards.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
-import { openOwnStack } from "../open-cluster.ts";
 import { type Options, readWords } from "../options/options.ts";
-import { createRun } from "../run.ts";
 import { type LiveMember, readMembers, selectMembers } from "./live-app.ts";
 import { list } from "../../plan/util/index.ts";
+import { openRunningStack } from "../running/open-running.ts";
 
 /** A command for a service's container. */
 export interface ServiceCommand {
@@ -20,14 +19,15 @@ const shell = ["sh", "-c", "command -v bash >/dev/null && exec bash || exec sh"]
 export async function readServiceCommand(verb: "exec" | "run", argv: readonly string[]): Promise<ServiceCommand> {
   const { words, options } = readWords(verb, argv);
   const [name, ...command] = words;
-  const { config, kubectl } = await openOwnStack(createRun(options).stack);
+  const { outline, kubectl } = await openRunningStack(options);
+  const services = outline.members.filter(({ kind }) => kind === "service").map((member) => member.name);
   if (name === undefined)
     throw new Error(
-      `the service is missing; ${verb} SERVICE -- COMMAND, with ${list(Object.keys(config.services), "or") || "a service of quorum:services"}`,
+      `the service is missing; ${verb} SERVICE -- COMMAND, with ${list(services, "or") || "a service of quorum:services"}`,
     );
-  const [service] = await readMembers(kubectl, selectMembers(config, [name]));
-  if (service === undefined || service.workloads.length === 0)
-    throw new Error(`${name} is not deployed; run npx quorum up --stack ${options.stack}`);
+  const found = await readMembers(kubectl, selectMembers(outline.members, [name]));
+  const service = found.find(({ workloads }) => workloads.length > 0);
+  if (service === undefined) throw new Error(`${name} is not deployed; run npx quorum up --stack ${options.stack}`);
   refuseUnfinishedRestores(service.workloads);
   return { kubectl, options, service, command: command.length > 0 ? command : shell };
 }

@@ -1,8 +1,7 @@
-import type { Config } from "../../config/parse.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { numberOf } from "../../plan/mesh/routes/index.ts";
-import { prometheusEndpoint, readPrometheus } from "../../program/cluster/prometheus-query.ts";
-import type { Member } from "./live-app.ts";
+import { type PrometheusEndpoint, readPrometheus } from "../../program/cluster/prometheus-query.ts";
+import type { OutlinedMember } from "../running/outline.ts";
 
 /** What Prometheus knows about a service. */
 export interface ServiceMetrics {
@@ -26,8 +25,8 @@ const memoryHeadroom = 1.15;
 /** @throws if the stack's Prometheus cannot be queried */
 export async function readServiceMetrics(
   kubectl: Kubectl,
-  config: Config,
-  { name, namespace }: Member,
+  prometheus: PrometheusEndpoint,
+  { name, namespace, claims }: OutlinedMember,
 ): Promise<ServiceMetrics> {
   // The names are DNS labels, so they need no escaping.
   const container = `{namespace="${namespace}", container="${name}"}`;
@@ -42,11 +41,8 @@ export async function readServiceMetrics(
     "poddisruptionbudget",
   ];
   const ofPods = `pod=~"${name}-([a-z0-9]{6,10}-[a-z0-9]{5}|[a-z0-9]{5}|[0-9]+)", container=""`;
-  const ofClaims = Object.entries(config.services[name]?.volumes ?? {}).map(
-    ([volume, { claimName }]) =>
-      `persistentvolumeclaim=~"${claimName ?? `${name}-${volume}|${volume}-${name}-[0-9]+`}"`,
-  );
-  const [alerts, ...numbers] = await readPrometheus(kubectl, prometheusEndpoint(config), [
+  const ofClaims = claims.map((pattern) => `persistentvolumeclaim=~"${pattern}"`);
+  const [alerts, ...numbers] = await readPrometheus(kubectl, prometheus, [
     `count by (alertname, severity) (${[...about.map((label) => `${label}="${name}"`), ofPods, ...ofClaims].map(firing).join(" or ")})`,
     `quantile_over_time(0.95, max(container:cpu_usage:rate5m${container})[7d:1m])`,
     `max(max_over_time(container:memory_working_set:bytes${container}[7d]))`,

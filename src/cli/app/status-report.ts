@@ -12,7 +12,7 @@ export interface StatusReport {
   /** The latest one; undefined if none is recorded. */
   readonly release?: ReleaseSummary | undefined;
   readonly workloads: readonly WorkloadStatus[];
-  /** Of the stack file: they need not be a problem. */
+  /** Warnings about the stack's settings and its nodes, which need not be a problem of a workload. */
   readonly warnings: readonly string[];
   /** Only for one service: the checks of a site, or the connections and statements of a database. */
   readonly watched?: readonly string[];

@@ -1,9 +1,8 @@
-import type { Config } from "../../config/parse.ts";
 import { logMask, plainText } from "../../engine/diagnosis/log-mask.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { parts } from "../../plan/catalog/index.ts";
 import { parseJson } from "../../plan/util/index.ts";
-import { connectToPart, type PartConnection, partEndpoint } from "../../program/cluster/part-connection.ts";
+import { connectToPart, type PartConnection, type PartEndpoint } from "../../program/cluster/part-connection.ts";
 import type { LiveMember } from "./live-app.ts";
 import type { LogLine } from "./pod-logs.ts";
 
@@ -71,12 +70,12 @@ export async function searchDeletedPods(
 /** The lines of deleted pods from the stack's log store, without the values of the newest pod's Secrets. @throws if the store is unreachable */
 export async function readDeletedPods(
   kubectl: Kubectl,
-  { config, store, warn }: { readonly config: Config; readonly store: LogStore; readonly warn: (line: string) => void },
+  { store, warn, ...endpoint }: PartEndpoint & { readonly store: LogStore; readonly warn: (line: string) => void },
   members: readonly LiveMember[],
   since: Date,
 ): Promise<LogLine[]> {
   const service = store === "loki" ? "loki" : "victoria-logs";
-  using connection = await connectToPart(kubectl, partEndpoint(store, config), { service, port: parts[store].port });
+  using connection = await connectToPart(kubectl, endpoint, { service, port: parts[store].port });
   const read = async (member: LiveMember) => {
     const { lines, isComplete } = await searchDeletedPods(store, connection.request, member, since);
     if (!isComplete) warn(`only the last ${maxStoredLines} lines of the deleted pods of ${member.name} are shown`);

@@ -1,15 +1,15 @@
-import type { Config } from "../../config/parse.ts";
 import { duration } from "../../engine/diagnosis/cause.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { statusOf } from "../../engine/kubernetes/live-fields.ts";
-import { noExporters, type WatchedDatabase, type WatchedSite } from "../../plan/catalog/index.ts";
+import type { WatchedSite } from "../../plan/catalog/index.ts";
 import { numberOf } from "../../plan/mesh/routes/index.ts";
 import { databaseScript } from "../../plan/platform/index.ts";
 import { lines, parseJson, shellText } from "../../plan/util/index.ts";
-import { prometheusEndpoint, readPrometheus } from "../../program/cluster/prometheus-query.ts";
+import { type PrometheusEndpoint, readPrometheus } from "../../program/cluster/prometheus-query.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { lastLines } from "../../system/process.ts";
 import { type Member, readMembers } from "./live-app.ts";
+import type { OutlinedMember } from "../running/outline.ts";
 
 /** What `activity` of components/programs/databases/postgres-activity.sh prints. */
 interface Activity {
@@ -21,20 +21,22 @@ interface Activity {
 /** One number for each expression; undefined if it has no result. */
 type Query = (expressions: readonly string[]) => Promise<(number | undefined)[]>;
 
-/** The lines of `status` on a site or a database that an exporter watches; none for other services. */
-export async function readWatched(kubectl: Kubectl, config: Config, member: Member): Promise<string[]> {
-  const { sites, databases } = config.exporters ?? noExporters;
-  const site = sites.find(({ service }) => service === member.name);
-  const database = databases.find(({ service }) => service === member.name);
-  if (site === undefined && database === undefined) return [];
+/** The lines of `status` on a site or a database that an exporter watches. */
+export async function readWatched(
+  kubectl: Kubectl,
+  prometheus: PrometheusEndpoint | undefined,
+  member: OutlinedMember,
+): Promise<string[]> {
+  const { name, namespace, requests, database } = member;
   // The lines on alerts say why Prometheus is unavailable.
   const query: Query = async (expressions) => {
-    if (!config.monitoring.prometheus.enabled) return [];
-    const answers = await orError(readPrometheus(kubectl, prometheusEndpoint(config), expressions));
+    if (prometheus === undefined) return [];
+    const answers = await orError(readPrometheus(kubectl, prometheus, expressions));
     return answers instanceof Error ? [] : answers.map(numberOf);
   };
-  if (site !== undefined) return siteLines(site, query);
-  const activity = database?.engine === "postgres" ? await orError(readActivity(kubectl, member, database)) : undefined;
+  if (requests !== undefined) return siteLines({ namespace, service: name, requests }, query);
+  const activity =
+    database?.engine === "postgres" ? await orError(readActivity(kubectl, member, database.port)) : undefined;
   return databaseLines(member, activity, query);
 }
 
@@ -48,7 +50,10 @@ async function orError<Result>(work: Promise<Result>): Promise<Result | Error> {
 }
 
 /** The result of each request of the blackbox exporter. */
-export async function siteLines({ namespace, service, requests }: WatchedSite, query: Query): Promise<string[]> {
+export async function siteLines(
+  { namespace, service, requests = [] }: Pick<WatchedSite, "namespace" | "service"> & Pick<OutlinedMember, "requests">,
+  query: Query,
+): Promise<string[]> {
   const names = ["site:status:max", "site:up:bool", "site:proven:bool"];
   const values = await query(
     requests.flatMap(({ check, url }) =>
@@ -75,18 +80,21 @@ export async function siteLines({ namespace, service, requests }: WatchedSite, q
     : [...checks, "public URL: not requested, as the stack file has no address that pods can reach"];
 }
 
-async function readActivity(kubectl: Kubectl, member: Member, { target }: WatchedDatabase): Promise<Activity> {
+async function readActivity(kubectl: Kubectl, member: Member, port: number): Promise<Activity> {
   const [live] = await readMembers(kubectl, [member], "pods");
   const pod = live?.pods.find((item) => statusOf(item).phase === "Running");
   if (pod === undefined) throw new Error("no pod runs");
   const input = lines(
-    `DATABASE_HOST=127.0.0.1 DATABASE_PORT=${target.port}`,
+    `DATABASE_HOST=127.0.0.1 DATABASE_PORT=${port}`,
     databaseScript("postgres"),
     shellText("databases/postgres-activity.sh"),
     "activity",
   );
   const exec = ["exec", "-i", "-n", member.namespace, pod.metadata.name, "-c", member.name, "--", "sh", "-s"];
-  return parseJson(await kubectl.call(exec, { input, timeoutSeconds: 15 }), "psql's output") as Activity;
+  return parseJson(
+    await kubectl.call(exec, { input, signal: AbortSignal.timeout(15_000) }),
+    "psql's output",
+  ) as Activity;
 }
 
 /** A server without a free connection refuses this command too, so its exporter's count stands in. */

@@ -1,4 +1,3 @@
-import type { Config } from "../../config/parse.ts";
 import { keptLines } from "../../engine/diagnosis/job-failure.ts";
 import { isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { Interrupted } from "../../system/errors.ts";
@@ -6,32 +5,30 @@ import { interrupt } from "../../system/process.ts";
 import { followMembers, linePrinter } from "../app/follow-logs.ts";
 import { type LiveMember, type Member, readMembers, selectMembers } from "../app/live-app.ts";
 import { type LogLine, PodLogs } from "../app/pod-logs.ts";
-import type { LogStore } from "../app/stored-logs.ts";
-import { openOwnStack } from "../open-cluster.ts";
 import { readWords } from "../options/options.ts";
 import { printLine, printToStderr } from "../output.ts";
-import { createRun } from "../run.ts";
+import { openRunningStack } from "../running/open-running.ts";
+import type { Outline } from "../running/outline.ts";
 
 const defaultTail = 100;
 const unitSeconds: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
+const warn = (line: string): void => printToStderr(`warning: ${line}`);
 
 /** `npx quorum logs`: the logs of services and jobs, in the order of their times. */
 export async function logs(argv: string[]): Promise<number> {
   const { words, options } = readWords("logs", argv);
   const since = options.since === undefined ? undefined : timeBefore(options.since);
   const tail = options.tail === undefined ? (since === undefined ? defaultTail : -1) : lineCount(options.tail);
-  const { config, kubectl } = await openOwnStack(createRun(options).stack);
-  const members = selectMembers(config, words);
+  const { outline, kubectl } = await openRunningStack(options);
+  const members = selectMembers(outline.members, words);
   const print = options.json ? (line: LogLine) => printLine(JSON.stringify(line)) : linePrinter(printLine, members);
-  using podLogs = new PodLogs({ kubectl, print, since, showsUnmasked: true });
+  using podLogs = new PodLogs({ kubectl, print, since, showsUnmasked: true, warn });
   const [live, kept] = await Promise.all([
     readMembers(kubectl, members, "pods"),
     linesOfStoppedRuns(kubectl, members, tail),
   ]);
-  const { victoriaLogs, loki } = config.monitoring;
-  const store = victoriaLogs.enabled ? "victoriaLogs" : loki.enabled ? "loki" : undefined;
-  const stored =
-    since === undefined || store === undefined ? [] : await storedLines(kubectl, { config, store }, live, since);
+  const store = outline.logStore;
+  const stored = since === undefined || store === undefined ? [] : await storedLines(kubectl, store, live, since);
   const isStored = new Set(stored.map(({ source }) => source));
   const printed = await podLogs.printPresent(live, tail, [
     ...[...Map.groupBy(stored, ({ source }) => source).values()].flatMap((lines) =>
@@ -56,13 +53,12 @@ export async function logs(argv: string[]): Promise<number> {
 /** The lines of deleted pods. If the store does not answer, those of the existing pods are still useful. */
 async function storedLines(
   kubectl: Kubectl,
-  settings: { readonly config: Config; readonly store: LogStore },
+  store: NonNullable<Outline["logStore"]>,
   members: readonly LiveMember[],
   since: Date,
 ): Promise<LogLine[]> {
   const { readDeletedPods } = await import("../app/stored-logs.ts");
-  const warn = (line: string) => printToStderr(`warning: ${line}`);
-  return readDeletedPods(kubectl, { ...settings, warn }, members, since).catch((error: unknown) => {
+  return readDeletedPods(kubectl, { ...store, warn }, members, since).catch((error: unknown) => {
     if (error instanceof Interrupted) throw error;
     warn(`the lines of deleted pods are missing, as the log store is unavailable: ${(error as Error).message}`);
     return [];

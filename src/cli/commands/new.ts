@@ -1,6 +1,5 @@
 import { existsSync } from "node:fs";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
-import { stackFile } from "../../engine/stack-file/read-stack.ts";
 import { listIn, shellVariables } from "../../import/compose/project-variables.ts";
 import { readImages } from "../../import/images/read-images.ts";
 import { importApp } from "../../import/import-app.ts";
@@ -18,6 +17,7 @@ import { canPrompt, prompt } from "../options/prompt.ts";
 import { resolveUserPath, workingDirectory } from "../options/user-path.ts";
 import { printLine } from "../output.ts";
 import { inspectStack } from "./inspect.ts";
+import { stackFile } from "../../config/stack-paths.ts";
 
 /**
  * `npx quorum new STACK`: writes a stack file, from scratch, from an existing app or from another stack.

@@ -1,21 +1,20 @@
-import type { Config } from "../../config/parse.ts";
-import { type ForwardTarget, forwardTargets, localPortOf } from "../../plan/urls/index.ts";
+import { type ForwardTarget, localPortOf } from "../../plan/urls/index.ts";
 import { list, suggestion } from "../../plan/util/index.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { type Forward, forwardPort } from "../../system/port-forward.ts";
 import { pause } from "../../system/process.ts";
-import { openOwnStack } from "../open-cluster.ts";
 import { readWords } from "../options/options.ts";
 import { printLine, printToStderr } from "../output.ts";
-import { createRun } from "../run.ts";
 import { signInHint, stackFlags } from "../sign-in-hint.ts";
+import { openRunningStack } from "../running/open-running.ts";
 
 /** `npx quorum open`: forwards a local port to a service or a dashboard until Ctrl-C. */
 export async function open(argv: string[]): Promise<number> {
   const { words, options } = readWords("open", argv);
   const wanted = options.port === undefined ? undefined : portNumber(options.port);
-  const { config, kubectl } = await openOwnStack(createRun(options).stack);
-  const target = chooseTarget(config, words[0]);
+  const { outline, kubectl } = await openRunningStack(options);
+  const target = chooseTarget(outline.forwardTargets, words[0]);
+  const isService = outline.members.some(({ kind, name }) => kind === "service" && name === target.name);
   const start = (port: number | undefined) => forwardPort(kubectl, target, port);
   let forward: Forward = await start(wanted ?? localPortOf(target.port))
     .catch((error: unknown) => {
@@ -26,15 +25,14 @@ export async function open(argv: string[]): Promise<number> {
       if (error instanceof Interrupted) throw error;
       if (isPortTaken(error))
         throw new Error(`--port is ${wanted}, but it is in use or not allowed; choose another, or omit it`);
-      const fix = Object.hasOwn(config.services, target.name) ? `status ${target.name}` : "up";
+      const fix = isService ? `status ${target.name}` : "up";
       throw new Error(
         `${target.name} cannot be opened (${(error as Error).message}); try npx quorum ${fix} --stack ${options.stack}`,
       );
     });
   printLine(`${target.scheme}://localhost:${forward.port}${target.path}`);
   const notes = [
-    !Object.hasOwn(config.services, target.name) &&
-      (signInHint(target.name, stackFlags(options)) ?? "it needs no sign-in at this address"),
+    !isService && (signInHint(target.name, stackFlags(options)) ?? "it needs no sign-in at this address"),
     target.scheme === "https" && "its certificate is from the stack's own CA",
   ];
   for (const note of notes) if (typeof note === "string") printLine(note);
@@ -60,8 +58,7 @@ function portNumber(text: string): number {
   throw new Error(`--port is "${text}", but it must be a number from 1 to 65535; set it, for example to 8080`);
 }
 
-function chooseTarget(config: Config, name: string | undefined): ForwardTarget {
-  const targets = forwardTargets(config);
+function chooseTarget(targets: readonly ForwardTarget[], name: string | undefined): ForwardTarget {
   const names = targets.map((target) => target.name);
   const [only] = targets.length === 1 ? names : [];
   const found = targets.find((target) => target.name === (name ?? only ?? "dashboards"));

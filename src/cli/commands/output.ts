@@ -5,15 +5,16 @@ import { chooseCluster } from "../options/choose-cluster.ts";
 import { readWords } from "../options/options.ts";
 import { outputLines, printJson, printLine, printToStderr } from "../output.ts";
 import { buildSettings } from "../releases/build-settings.ts";
-import { createRun, type Run } from "../run.ts";
+import type { Run } from "../run.ts";
 import { keepRunningSecrets } from "../secrets/kept-secrets.ts";
 import { resolveUrls } from "../steps.ts";
+import { createReleasedRun } from "../running/released-run.ts";
 
 /** `npx quorum output [NAME]`: the outputs of a stack's last `up`. */
 export async function output(argv: string[]): Promise<number> {
   const { words, options } = readWords("output", argv);
   const [name] = words;
-  const run = await chooseCluster(createRun(options, printToStderr));
+  const run = await chooseCluster(await createReleasedRun(options, printToStderr));
   const showsSecrets = options["show-secrets"] === true;
   const choice = await engineOf(run);
   const isDirect = choice.engine === "direct";

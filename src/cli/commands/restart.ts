@@ -4,7 +4,7 @@ import { readDelivery } from "../../engine/inventory/delivered.ts";
 import { servingKinds, specOf } from "../../engine/kubernetes/live-fields.ts";
 import { waitUntilReady } from "../../engine/rollout/wait.ts";
 import { list } from "../../plan/util/index.ts";
-import { type LiveMember, readMembers, selectMembers } from "../app/live-app.ts";
+import { type LiveMember, membersOf, readMembers, selectMembers } from "../app/live-app.ts";
 import { openOwnStack } from "../open-cluster.ts";
 import { readWords } from "../options/options.ts";
 import { printLine } from "../output.ts";
@@ -18,7 +18,7 @@ export async function restart(argv: string[]): Promise<number> {
   if (words.length === 0)
     throw new Error(`the service is missing; restart takes one or more of ${list(Object.keys(config.services))}`);
   const [members, tool] = await Promise.all([
-    readMembers(kubectl, selectMembers(config, words), "deployments,statefulsets,daemonsets"),
+    readMembers(kubectl, selectMembers(membersOf(config), words), "deployments,statefulsets,daemonsets"),
     readDelivery(kubectl, options.stack, config.namespaces.apps),
   ]);
   const workloads = members.flatMap((member) => member.workloads);

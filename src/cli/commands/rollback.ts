@@ -2,15 +2,18 @@ import { basename } from "node:path";
 import { deployStack } from "../deploy-stack.ts";
 import { readWords } from "../options/options.ts";
 import { showProgress } from "../progress/show-progress.ts";
-import { createRun } from "../run.ts";
 import { printLine } from "../output.ts";
+import { createReleasedRun } from "../running/released-run.ts";
 
 /** `quorum rollback [NUMBER]`: an `up` with the images, services and jobs of an earlier release. Builds nothing, and runs no Job. */
 export async function rollback(argv: string[]): Promise<number> {
   const { words, options } = readWords("rollback", argv);
   const number = readNumber(words);
   using _progress = showProgress(options);
-  const { stack } = await deployStack(createRun(options, printLine, printLine), { from: "release", number });
+  const { stack } = await deployStack(await createReleasedRun(options, printLine, printLine), {
+    from: "release",
+    number,
+  });
   printLine(`the next up deploys ${basename(stack.options.source.file)} and your code again; fix or revert them first`);
   return 0;
 }

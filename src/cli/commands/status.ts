@@ -1,46 +1,47 @@
-import type { Config } from "../../config/parse.ts";
 import { type Kubectl, NoResponseError } from "../../engine/kubernetes/kubectl.ts";
-import { hostsIn, serviceNamed } from "../../plan/calls/index.ts";
-import { uncalledServiceWarnings } from "../../plan/connections/index.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { interrupt, pause } from "../../system/process.ts";
 import { readStatus } from "../app/app-status.ts";
 import { readCurrentUsage } from "../app/current-usage.ts";
-import { type Member, selectMembers } from "../app/live-app.ts";
+import { selectMembers } from "../app/live-app.ts";
 import { type StatusReport, statusLines } from "../app/status-report.ts";
-import { openOwnStack } from "../open-cluster.ts";
 import { type Options, readWords } from "../options/options.ts";
 import { printLine } from "../output.ts";
-import { readLatestRelease } from "../releases/latest-release.ts";
-import { createRun } from "../run.ts";
+import { readLatestRelease, summaryOf } from "../releases/latest-release.ts";
+import { openRunningStack } from "../running/open-running.ts";
+import type { OutlinedMember } from "../running/outline.ts";
+import type { PrometheusEndpoint } from "../../program/cluster/prometheus-query.ts";
 
 /** Up to this number of services, a process in each pod costs little. */
 const fewServices = 5;
+/** The longest wait for one answer of the API server or of a node. */
+const requestSeconds = 10;
 
 /** `npx quorum status`: what runs, and what is wrong with it. Exits with code 1 if it finds a problem. */
 export async function status(argv: string[]): Promise<number> {
   const { words, options } = readWords("status", argv);
-  const { config, kubectl } = await openOwnStack(createRun(options).stack);
-  const members = selectMembers(config, words);
-  const checksAll = words.length > 0 || options.watch === true || Object.keys(config.services).length <= fewServices;
-  const warnings = uncalledServiceWarnings(config, words.length === 0 ? undefined : words);
-  const checksConnections = (member: Member) => checksAll || hasUnknownAddress(member, config);
+  const { outline, kubectl, id, latest } = await openRunningStack(options, requestSeconds);
+  const { prometheus } = outline;
+  const members = selectMembers(outline.members, words);
+  const services = outline.members.filter(({ kind }) => kind === "service");
+  const isNamed = words.length > 0;
+  const checksAll = isNamed || options.watch === true || services.length <= fewServices;
   const [only] = words.length === 1 && members[0]?.kind === "service" ? members : [];
   const read = async (): Promise<StatusReport> => {
-    const [release, workloads, metrics, watched, current] = await Promise.all([
-      readLatestRelease(kubectl, { stack: options.stack, owner: config.owner }),
-      readStatus(members, { kubectl, config, checksConnections }),
-      only && config.monitoring.prometheus.enabled ? metricsOf(kubectl, config, only) : undefined,
+    const [release, { workloads, nodeWarnings }, metrics, watched, current] = await Promise.all([
+      options.watch === true ? readLatestRelease(kubectl, id) : latest,
+      readStatus(members, { kubectl, outline, isNamed, checksAll, nodeSeconds: requestSeconds }),
+      only && prometheus && metricsOf(kubectl, prometheus, only),
       only &&
-        config.exporters &&
-        import("../app/watched-status.ts").then(({ readWatched }) => readWatched(kubectl, config, only)),
-      only && config.platform === "shared" ? readCurrentUsage(kubectl, only) : undefined,
+        (only.requests ?? only.database) &&
+        import("../app/watched-status.ts").then(({ readWatched }) => readWatched(kubectl, prometheus, only)),
+      only && outline.isShared ? readCurrentUsage(kubectl, only) : undefined,
     ]);
     return {
       stack: options.stack,
-      release,
+      release: release && summaryOf(release),
       workloads,
-      warnings,
+      warnings: [...nodeWarnings, ...new Set(members.flatMap(({ warnings }) => warnings))],
       ...metrics,
       ...(current && { current }),
       ...(watched?.length && { watched }),
@@ -52,23 +53,14 @@ export async function status(argv: string[]): Promise<number> {
   return report.workloads.some(({ problems }) => problems.length > 0) ? 1 : 0;
 }
 
-/** Whether a variable of a service has an address that is not in its `calls`. */
-function hasUnknownAddress({ name, kind }: Member, { services }: Config): boolean {
-  const { env = {}, calls = [] } = (kind === "service" ? services[name] : undefined) ?? {};
-  const hosts = Object.entries(env).flatMap(([variable, value]) =>
-    typeof value === "string" ? hostsIn(value, variable) : [],
-  );
-  return hosts.some(({ host, port }) => {
-    const { service = "" } = serviceNamed(host) ?? {};
-    if (Object.hasOwn(services, service)) return !calls.includes(service);
-    return (port !== undefined || host.includes(".")) && !["localhost", "0.0.0.0", "127.0.0.1"].includes(host);
-  });
-}
-
-async function metricsOf(kubectl: Kubectl, config: Config, service: Member): Promise<Pick<StatusReport, "metrics">> {
+async function metricsOf(
+  kubectl: Kubectl,
+  prometheus: PrometheusEndpoint,
+  service: OutlinedMember,
+): Promise<Pick<StatusReport, "metrics">> {
   const { readServiceMetrics } = await import("../app/service-metrics.ts");
   try {
-    return { metrics: await readServiceMetrics(kubectl, config, service) };
+    return { metrics: await readServiceMetrics(kubectl, prometheus, service) };
   } catch (error) {
     if (error instanceof Interrupted) throw error;
     return { metrics: { unavailable: (error as Error).message } };

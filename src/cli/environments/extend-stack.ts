@@ -4,7 +4,6 @@ import { stringify } from "yaml";
 import { isLocal } from "../../config/checks.ts";
 import type { Config } from "../../config/parse.ts";
 import { loadStack, Stack, workspace } from "../../engine/stack-file/load-stack.ts";
-import { stackFile } from "../../engine/stack-file/read-stack.ts";
 import type { ClusterChoice } from "../../import/stack/cluster-choice.ts";
 import { keepOutOfBuilds } from "../../import/stack/ignore-files.ts";
 import { type localCluster, newLocalCluster } from "../../import/stack/local-cluster.ts";
@@ -18,6 +17,7 @@ import { resolveUserPath } from "../options/user-path.ts";
 import { printLine } from "../output.ts";
 import { type Extension, ownSettings } from "./own-settings.ts";
 import { stillNeeded } from "./still-needed.ts";
+import { stackFile } from "../../config/stack-paths.ts";
 
 /**
  * The stack that `--from` names: by its file, or by its name unless that is a path too. Undefined for the files of an app.

@@ -18,7 +18,7 @@ import { showProgress } from "../progress/show-progress.ts";
 import { readReleases } from "../releases/release-store.ts";
 import { digestsOf } from "../releases/release.ts";
 import { withDigests } from "../releases/restore-sections.ts";
-import { digestsIn } from "../releases/running-release.ts";
+import { digestsIn, imageLocation } from "../releases/running-release.ts";
 import type { Run } from "../run.ts";
 import { chooseSecrets } from "../secrets/checkout-secrets.ts";
 import { jobLabel } from "../../plan/jobs/index.ts";
@@ -84,7 +84,7 @@ async function withDeployedImages(run: Run, kubectl: Kubectl, failed: KubeObject
       return [];
     },
   );
-  const [released, used] = [latest && digestsOf(latest), digestsIn([failed], config)];
+  const [released, used] = [latest && digestsOf(latest), digestsIn([failed], imageLocation(config))];
   const digests = built.flatMap((name) => {
     const [digest = released?.[name]] = used.get(name) ?? [];
     return digest === undefined ? [] : [[name, digest] as const];

@@ -1,5 +1,5 @@
 import type { Config } from "../../config/parse.ts";
-import { workspace } from "../../engine/stack-file/load-stack.ts";
+import { workspace } from "../../system/paths.ts";
 import { runGit } from "../../system/run.ts";
 
 /** A commit that changed the manifests which a GitOps tool applies. */

@@ -7,14 +7,15 @@ import { parseRelease, type Release, releaseName } from "./release.ts";
 export type ReleaseSummary = Pick<Release, "number" | "time" | "user" | "commit" | "result" | "rollbackTo" | "images">;
 
 /** A stack's latest release; undefined if it has none that this account and this quorum can read. */
-export async function readLatestRelease(kubectl: Kubectl, id: StackId): Promise<ReleaseSummary | undefined> {
+export async function readLatestRelease(kubectl: Kubectl, id: StackId): Promise<Release | undefined> {
   const [stored] = await listReleases(kubectl, id).catch((error: unknown) => {
     if (error instanceof KubectlError) return [];
     throw error;
   });
-  const release = stored && attempt(() => parseRelease(stored));
-  if (release === undefined) return undefined;
-  const { number, time, user, commit, result, rollbackTo, images } = release;
+  return stored && attempt(() => parseRelease(stored));
+}
+
+export function summaryOf({ number, time, user, commit, result, rollbackTo, images }: Release): ReleaseSummary {
   return { number, time, user, commit, result, rollbackTo, images };
 }
 

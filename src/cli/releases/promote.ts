@@ -13,7 +13,7 @@ import { openDeployedCluster } from "./deployed-cluster.ts";
 import { readReleases } from "./release-store.ts";
 import { digestsOf, type Sections } from "./release.ts";
 import { withDigests } from "./restore-sections.ts";
-import { runningDigests } from "./running-release.ts";
+import { runningDigests, imageLocation } from "./running-release.ts";
 import { requireOutsideRegistry } from "../../plan/images/index.ts";
 
 /** The images of another stack, by the names of their builds. */
@@ -88,7 +88,7 @@ async function imagesOfStack(run: Run, isOwn: boolean): Promise<BuiltImages> {
     throw new Error(
       `--images-from is ${stack.name}, but its release ${latest.number} ${latest.result === "failed" ? "has failed" : "is unfinished"}, so nothing was changed; deploy or roll back ${stack.name} first`,
     );
-  const running = await runningDigests(kubectl, config, stack.name);
+  const running = await runningDigests(kubectl, imageLocation(config), stack.name);
   const mixed = [...running].flatMap(([name, digests]) => (digests.size > 1 ? name : []));
   if (mixed.length > 0)
     throw new Error(

@@ -37,6 +37,7 @@ import {
   releaseName,
   type ReleaseOwner,
 } from "./release.ts";
+import { planOutline } from "../running/plan-outline.ts";
 
 /** A release that is stored, but has no result yet. */
 interface Started {
@@ -90,7 +91,7 @@ async function startRelease(run: Run, rollout: Rollout): Promise<Started | undef
   const readable = earlier.flatMap((object) => attempt(() => parseRelease(object)) ?? []);
   const [running] = await withApps(kubectl, id, readable.filter(({ result }) => result === "deployed").slice(0, 1));
   await recheckCheckout(run, running);
-  const content = contentOf(run, config, imagesOf(config, rollout), readable);
+  const content = { ...contentOf(run, config, imagesOf(config, rollout), readable), outline: planOutline(config) };
   const changes = running && releaseChanges(running, content);
   const [stored] = earlier;
   const number = stored === undefined ? 1 : releaseNumberOf(stored) + 1;

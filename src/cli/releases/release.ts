@@ -3,6 +3,7 @@ import { ownerLabel } from "../../../components/platform/stack-labels.ts";
 import { inventoryIdentity, releaseLabel, systemNamespace } from "../../engine/inventory/inventory.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { attempt, isMapping, parseJson } from "../../plan/util/index.ts";
+import { type Outline, outlineFormat } from "../running/outline.ts";
 
 /** Sections of a stack file by their keys, such as `quorum:services`. */
 export type Sections = Readonly<Record<string, unknown>>;
@@ -39,6 +40,8 @@ export interface Release {
   readonly app?: Sections | undefined;
   /** The namespace of the Secret with `app`, which exists only if that differs from `config`. */
   readonly appNamespace?: string | undefined;
+  /** Undefined if an earlier quorum has written the release, or if the outline has another format. */
+  readonly outline?: Outline | undefined;
   /** References of the images of `quorum:images.builds`, by name. */
   readonly images: Readonly<Record<string, string>>;
 }
@@ -61,8 +64,10 @@ export interface ReleaseOwner {
 const format = "2";
 const configKey = "config.json.gz";
 const appKey = "app.json.gz";
+/** Earlier versions ignore this key, and drop it when they change the release. */
+const outlineKey = "outline.json.gz";
 
-const packed = (sections: Sections): string => gzipSync(JSON.stringify(sections)).toString("base64");
+const packed = (value: object): string => gzipSync(JSON.stringify(value)).toString("base64");
 
 function unpacked(text: string | undefined, name: string): Sections | undefined {
   const value = attempt(() => parseJson(gunzipSync(Buffer.from(text ?? "", "base64")).toString(), name));
@@ -87,14 +92,14 @@ export const releaseName = ({ number, commit }: Pick<Release, "number" | "commit
   `release ${number}${commit === undefined ? "" : ` (${shortCommit(commit)})`}`;
 
 /** The ConfigMap that stores a release. Accounts that deploy can already write that kind there, for the inventory. */
-export function releaseObject(id: ReleaseOwner, { config, app, ...release }: Release): KubeObject {
+export function releaseObject(id: ReleaseOwner, { config, app, outline, ...release }: Release): KubeObject {
   const isWhole = app !== undefined && release.appNamespace === undefined;
   return {
     apiVersion: "v1",
     kind: "ConfigMap",
     metadata: metadataOf(id, release.number, systemNamespace),
     data: { format, "release.json": `${JSON.stringify({ ...release, isWhole }, null, 2)}\n` },
-    binaryData: { [configKey]: packed(config) },
+    binaryData: { [configKey]: packed(config), ...(outline && { [outlineKey]: packed(outline) }) },
   };
 }
 
@@ -135,7 +140,14 @@ export function parseRelease(object: KubeObject): Release {
     );
   if (isValid && config !== undefined) {
     const { isWhole, ...stored } = release;
-    return { ...(stored as unknown as Release), number, config, ...(isWhole === true && { app: appOf(config) }) };
+    const outline = unpacked(binaryData[outlineKey], name);
+    return {
+      ...(stored as unknown as Release),
+      number,
+      config,
+      ...(isWhole === true && { app: appOf(config) }),
+      ...(outline?.["format"] === outlineFormat && { outline: outline as unknown as Outline }),
+    };
   }
   throw new Error(
     `release ${number} cannot be read; delete it: kubectl delete configmap ${name} -n ${systemNamespace}`,

@@ -17,7 +17,7 @@ import { withoutSecrets } from "./release-secrets.ts";
 import { readWholeReleases } from "./release-store.ts";
 import { digestsOf, type Release, releaseName, type Sections, shortCommit } from "./release.ts";
 import { restoreSections, withDigests, withOtherSections } from "./restore-sections.ts";
-import { findUnrecordedImages } from "./running-release.ts";
+import { findUnrecordedImages, imageLocation } from "./running-release.ts";
 import type { Run } from "../run.ts";
 import { stackImages } from "../supply-chain/stack-images.ts";
 import { lacksImage } from "../images/cluster-images.ts";
@@ -30,7 +30,7 @@ export async function restoreRelease(run: Run, number: number | undefined): Prom
   const releases = await readWholeReleases(kubectl, { stack: stack.name, owner: config.owner });
   const [latest] = releases;
   const unrecorded =
-    latest?.result === "deployed" ? await findUnrecordedImages(kubectl, config, stack.name, latest) : [];
+    latest?.result === "deployed" ? await findUnrecordedImages(kubectl, imageLocation(config), stack.name, latest) : [];
   const target = chooseRelease(releases, { stack: stack.name, number, hasUnrecorded: unrecorded.length > 0 });
   // Each release after the last deployed one may have applied a part of its objects.
   const running = releases.slice(0, releases.findIndex(({ result }) => result === "deployed") + 1);

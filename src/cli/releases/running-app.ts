@@ -26,7 +26,7 @@ import { readWholeReleases } from "./release-store.ts";
 import { digestsOf, type Release, releaseName, type Sections } from "./release.ts";
 import { validateRestored } from "./restore-release.ts";
 import { restoreSections, withDigests } from "./restore-sections.ts";
-import { digestsIn } from "./running-release.ts";
+import { digestsIn, imageLocation } from "./running-release.ts";
 
 /** A run that deploys the app as the cluster has it. */
 export interface RunningApp {
@@ -62,7 +62,7 @@ export async function readRunningApp(run: Run): Promise<RunningApp> {
     readDelivery(kubectl, stack.name, config.namespaces.apps),
   ]);
   const workloads = labelled.filter(({ metadata }) => isOurs(metadata.labels, plainHome(stack.name, config.owner)));
-  const live = { kubectl, workloads, digests: digestsIn(workloads, config) };
+  const live = { kubectl, workloads, digests: digestsIn(workloads, imageLocation(config)) };
   const file = basename(stack.options.source.file);
   if (tool !== undefined) {
     log(`${toolTitles[tool]} delivers the app, so only the hosts change`);

@@ -7,11 +7,19 @@ import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { podsOf } from "../../plan/calls/index.ts";
 import { parseImage, ownRepository } from "../../plan/images/index.ts";
 import { digestsOf, type Release } from "./release.ts";
+import type { Outline } from "../running/outline.ts";
+
+/** Identifies a stack's workloads, and its builds among their images. */
+type ImageLocation = Pick<Outline, "appsNamespace" | "imageDirectory"> & Pick<Config, "owner">;
+
+export function imageLocation({ owner, namespaces, images }: Config): ImageLocation {
+  return { owner, appsNamespace: namespaces.apps, imageDirectory: basename(ownRepository(images.registry)) };
+}
 
 /** The builds of which services run another image than a release has: `dev` records nothing. */
 export async function findUnrecordedImages(
   kubectl: Kubectl,
-  config: Config,
+  location: ImageLocation,
   stack: string,
   release: Release,
 ): Promise<string[]> {
@@ -19,8 +27,8 @@ export async function findUnrecordedImages(
   const digests = digestsOf(release);
   // A service or a version may refer to another image of a build by its full name.
   const isReleased = (name: string, digest: string | undefined) =>
-    digest === digests[name] || written.includes(digest ?? `${directoryOf(config)}/${name}:`);
-  return [...(await runningDigests(kubectl, config, stack))].flatMap(([name, running]) =>
+    digest === digests[name] || written.includes(digest ?? `${location.imageDirectory}/${name}:`);
+  return [...(await runningDigests(kubectl, location, stack))].flatMap(([name, running]) =>
     Object.hasOwn(digests, name) && [...running].some((digest) => !isReleased(name, digest)) ? name : [],
   );
 }
@@ -28,16 +36,19 @@ export async function findUnrecordedImages(
 /** The digests of the builds that a stack's services run, by name; undefined for an image without one. */
 export async function runningDigests(
   kubectl: Kubectl,
-  config: Config,
+  location: ImageLocation,
   stack: string,
 ): Promise<Map<string, Set<string | undefined>>> {
-  const selector = `${stackLabel}=${stack},${ownerLabel}=${config.owner ?? ""}`;
-  const query = ["deployments,statefulsets,daemonsets", "-n", config.namespaces.apps, "-l", selector];
-  return digestsIn((await getPermitted(kubectl, query)) ?? [], config);
+  const selector = `${stackLabel}=${stack},${ownerLabel}=${location.owner ?? ""}`;
+  const query = ["deployments,statefulsets,daemonsets", "-n", location.appsNamespace, "-l", selector];
+  return digestsIn((await getPermitted(kubectl, query)) ?? [], location);
 }
 
 /** The digests of a stack's builds in the containers of workloads, by name; undefined for an image without one. */
-export function digestsIn(workloads: readonly KubeObject[], config: Config): Map<string, Set<string | undefined>> {
+export function digestsIn(
+  workloads: readonly KubeObject[],
+  location: ImageLocation,
+): Map<string, Set<string | undefined>> {
   const containers = workloads.flatMap((workload) => {
     const { containers = [], initContainers = [] } = podsOf(workload)?.spec ?? {};
     return [...containers, ...initContainers];
@@ -46,10 +57,8 @@ export function digestsIn(workloads: readonly KubeObject[], config: Config): Map
   for (const { image = "" } of containers) {
     const { repository = "", digest } = parseImage(image) ?? {};
     const name = basename(repository);
-    if (repository.endsWith(`${directoryOf(config)}/${name}`))
+    if (repository.endsWith(`${location.imageDirectory}/${name}`))
       found.set(name, (found.get(name) ?? new Set()).add(digest));
   }
   return found;
 }
-
-const directoryOf = ({ images }: Config): string => basename(ownRepository(images.registry));

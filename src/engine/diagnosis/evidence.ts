@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { forwardPort } from "../../system/port-forward.ts";
-import { type Kubectl, KubectlError, NoResponseError } from "../kubernetes/kubectl.ts";
-import { type ContainerStatus, type LiveEvent, type LiveProbe, podSpecOf } from "../kubernetes/live-fields.ts";
+import { isNodeFailure, type Kubectl, KubectlError, NoResponseError } from "../kubernetes/kubectl.ts";
+import { type ContainerStatus, type LiveEvent, type LiveProbe, podSpecOf, specOf } from "../kubernetes/live-fields.ts";
 import { getPermitted } from "../kubernetes/read-objects.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 import { logMask } from "./log-mask.ts";
@@ -12,19 +12,34 @@ import { readSockets, type Sockets } from "./sockets.ts";
 const logLines = 200;
 /** The kubelet keeps this many bytes of a failed container's log in the pod's status. */
 const messageBytes = 2048;
-/** A node that does not respond must not hold up the others' diagnosis. */
-const nodeCall = { timeoutSeconds: 15, idempotent: false };
 
 /** What the cluster tells about failing pods at one moment. Each part is read when it is first needed, and is empty without permission. */
 export class Evidence {
   readonly #kubectl: Kubectl;
   readonly #lists = new Map<string, Promise<readonly unknown[] | undefined>>();
   readonly #logs: Map<string, readonly string[]>;
+  readonly #nodeSeconds: number;
+  /** One answer shows that a node is up, even if a process in another pod is slow. */
+  readonly #nodes = new Map<string, "answers" | "silent" | "skipped">();
 
-  /** @param logs the logs of ended containers that earlier diagnoses have read */
-  constructor(kubectl: Kubectl, logs = new Map<string, readonly string[]>()) {
+  /**
+   * @param logs the logs of ended containers that earlier diagnoses have read
+   * @param nodeSeconds the longest wait for a node, which must not hold up the diagnosis of the pods on others
+   */
+  constructor(kubectl: Kubectl, logs = new Map<string, readonly string[]>(), nodeSeconds = 15) {
     this.#kubectl = kubectl;
     this.#logs = logs;
+    this.#nodeSeconds = nodeSeconds;
+  }
+
+  /** The nodes that have answered none of the requests to their pods. Kubernetes takes up to a minute to notice that. */
+  get silentNodes(): string[] {
+    return [...this.#nodes].flatMap(([name, state]) => (state === "silent" ? name : []));
+  }
+
+  /** Sends no request to the pods of these nodes. */
+  skipNodes(names: Iterable<string>): void {
+    for (const name of names) this.#nodes.set(name, "skipped");
   }
 
   /** @param args arguments of `kubectl get` */
@@ -138,7 +153,7 @@ export class Evidence {
         port,
       });
       const options = { host: "127.0.0.1", port: forward.port, path: request.path, headers, agent: false };
-      const signal = AbortSignal.timeout(nodeCall.timeoutSeconds * 1000);
+      const signal = AbortSignal.timeout(this.#nodeSeconds * 1000);
       const { get } = await import("node:http");
       const [response] = (await once(get({ ...options, signal }), "response")) as [IncomingMessage];
       return response.destroy().statusCode;
@@ -147,8 +162,21 @@ export class Evidence {
     }
   }
 
-  #onPod(verb: string, { metadata }: KubeObject, args: readonly string[]): Promise<string> {
-    return this.#kubectl.call([verb, metadata.name, "-n", metadata.namespace ?? "default", ...args], nodeCall);
+  async #onPod(verb: string, pod: KubeObject, args: readonly string[]): Promise<string> {
+    const { name, namespace = "default" } = pod.metadata;
+    const { nodeName: node = "" } = specOf(pod);
+    if ((this.#nodes.get(node) ?? "answers") !== "answers") throw new NoResponseError(`node ${node} does not answer`);
+    const signal = AbortSignal.timeout(this.#nodeSeconds * 1000);
+    try {
+      const call = { timeoutSeconds: this.#nodeSeconds, idempotent: false, signal };
+      const output = await this.#kubectl.call([verb, name, "-n", namespace, ...args], call);
+      this.#nodes.set(node, "answers");
+      return output;
+    } catch (error) {
+      if (node !== "" && !this.#nodes.has(node) && (signal.aborted || isNodeFailure(error)))
+        this.#nodes.set(node, "silent");
+      throw error;
+    }
   }
 }
 

@@ -13,6 +13,10 @@ export {
   NoResponseError,
 } from "../../system/kubectl.ts";
 
+/** Whether the API server could not reach the kubelet for a request to a pod. */
+export const isNodeFailure = (error: unknown): boolean =>
+  error instanceof Error && /error dialing backend|:10250\b/.test(error.message);
+
 /** The namespace of the inventories, Leases and releases of all stacks. */
 export const systemNamespace = "quorum-system";
 

@@ -1,11 +1,10 @@
 import { type ClusterRecordFile, recordOf } from "../../config/record-file.ts";
 import { encryptedOf, type ValuePath } from "../../config/encrypted.ts";
 import { type Config, parseConfig, parseValue } from "../../config/parse.ts";
-import { projectRoot, stateDir } from "../../system/paths.ts";
+import { workspace } from "../../system/paths.ts";
 import { linkKubeconfig } from "../../local/kubeconfig-link.ts";
 import { onLocalRelease } from "../../local/local-kubernetes.ts";
 import { reachDirectly } from "../../system/proxy.ts";
-import type { Workspace } from "../../system/files.ts";
 import { sectionPrefix } from "../../config/stack-keys.ts";
 import { registryRuns } from "../../local/cluster-project.ts";
 import { usesLocalRegistry } from "../../local/local-registry.ts";
@@ -20,8 +19,7 @@ import {
 import { readUnavailable } from "./unavailable.ts";
 import { openEnvironments } from "./stack-environments.ts";
 
-/** The user's project. */
-export const workspace: Workspace = { root: projectRoot, stateDir };
+export { workspace };
 
 type StackOverrides = Omit<StackOptions, "stack" | "source">;
 

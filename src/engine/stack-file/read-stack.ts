@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { didYouMean, list, parseYaml, refuse } from "../../plan/util/index.ts";
 import { applyOverrides, asMap, flatten, type Overrides } from "../../config/overrides.ts";
-import { recordFile, withRecord } from "../../config/record-file.ts";
+import { withRecord } from "../../config/record-file.ts";
 import { encryptedPaths, mapSecrets, type ValuePath, withEncrypted } from "../../config/encrypted.ts";
 import type { Workspace } from "../../system/files.ts";
 import type { ToolCluster } from "../../local/tool-clusters.ts";
@@ -17,6 +17,7 @@ import { readStackFile } from "../../config/stack-file.ts";
 import { isEncrypted, secretReader, type StackSecret } from "./stack-secrets.ts";
 import { refuseTemplateSecrets } from "./template-secrets.ts";
 import { type Project, projectDefaults } from "../../config/project-defaults.ts";
+import { nameOfFile, recordFile, stackFile } from "../../config/stack-paths.ts";
 
 export { secretVariable, type StackSecret } from "./stack-secrets.ts";
 
@@ -145,16 +146,6 @@ export function refuseUnsetSecrets(
   );
 }
 
-export function stackFile(workspace: Workspace, options: StackOptions): string {
-  if (!/^[A-Za-z0-9_.-]{1,100}$/.test(options.stack)) {
-    throw new Error(`--stack is "${options.stack}", but a stack's name has only letters, digits, "-", "_" and "."`);
-  }
-  return options.configFile ?? join(workspace.root, `Pulumi.${options.stack}.yaml`);
-}
-
-/** `preview` for Pulumi.preview.yaml. */
-const nameOfFile = (file: string): string | undefined => /^Pulumi\.(.+)\.yaml$/.exec(basename(file))?.[1];
-
 /** Ephemeral stacks share the secrets of their file. */
 export const secretsName = ({ file, values }: StackSource, { stack }: StackOptions): string =>
   (isEphemeral(values) ? nameOfFile(file) : undefined) ?? stack;
@@ -165,7 +156,7 @@ export function clusterRecord(workspace: Workspace, options: StackOptions): stri
   const ofFile = nameOfFile(file) ?? options.stack;
   if (ofFile === options.stack) return recordFile(file, ofFile);
   const { source: { bases = [], values } = readStackSource(workspace, options) } = options;
-  return recordFile(file, bases.length > 0 || isEphemeral(values) ? ofFile : options.stack);
+  return recordFile(file, options.stack, bases.length > 0 || isEphemeral(values));
 }
 
 function readProject(workspace: Workspace): Project {

@@ -3,7 +3,6 @@ import { join, relative, resolve } from "node:path";
 import { stringify } from "yaml";
 import { newestEdition } from "../../config/schema/editions.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
-import { stackFile } from "../../engine/stack-file/read-stack.ts";
 import { count, list, mapOf } from "../../plan/util/index.ts";
 import { pathFrom, writePrivate } from "../../system/files.ts";
 import { installedPackage } from "../../system/package-manager.ts";
@@ -18,6 +17,7 @@ import { withFreePorts } from "./free-ports.ts";
 import { keepOutOfBuilds } from "./ignore-files.ts";
 import { withLikes } from "./like.ts";
 import { stackText } from "./stack-file-text.ts";
+import { stackFile } from "../../config/stack-paths.ts";
 
 /** What a new stack has. */
 export interface Written {

@@ -9,7 +9,7 @@ export async function readClusterId(read: ReadApiPath): Promise<string | undefin
 
 /** The settings of a stack that name its cluster. */
 interface ClusterSettings {
-  readonly cluster?: ClusterRecordFile | undefined;
+  readonly cluster?: Pick<ClusterRecordFile, "id"> | undefined;
   readonly controlPlane: { readonly mode: string; readonly context?: string | undefined };
 }
 

@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { change } from "../../../components/platform/managed-labels.ts";
 import { differencesOf, type Metadata } from "../../plan/cluster/index.ts";
 import { loadConfig, overwriteConfig, type StackConfig } from "../load-config.ts";
-import { fileOfRecord, type ClusterRecordFile, recordFile, recordText, withRecord } from "../../config/record-file.ts";
+import { fileOfRecord, type ClusterRecordFile, recordText, withRecord } from "../../config/record-file.ts";
 import { runnerOf } from "../../config/runner.ts";
 import { isCi } from "../../system/machine-facts.ts";
 import { projectRoot } from "../../system/paths.ts";
@@ -13,6 +13,7 @@ import { readPath, withCluster } from "./cluster-reads.ts";
 import type { StackContext } from "../context.ts";
 import { readCluster } from "./read-cluster.ts";
 import { monitoredNamespaces, type ReadApiPath } from "./scrape-targets.ts";
+import { recordFile } from "../../config/stack-paths.ts";
 
 /** Marks a policy that was planned with a cluster record: a plan without the record would block connections. */
 const recordedBy = "quorum.dev/cluster-record";

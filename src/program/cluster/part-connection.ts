@@ -10,7 +10,7 @@ import { readObject } from "./cluster-reads.ts";
 /** Location of a monitoring component, and how its certificate is verified. */
 export interface PartEndpoint {
   readonly namespace: string;
-  readonly tls: { readonly serverName: string; readonly secret: string } | undefined;
+  readonly tls?: { readonly serverName: string; readonly secret: string } | undefined;
 }
 
 export interface EndpointSettings {
@@ -27,7 +27,7 @@ const responseMilliseconds = 15_000;
 
 export function partEndpoint(part: TlsServer, { namespaces, monitoring }: EndpointSettings): PartEndpoint {
   const tls = { serverName: serverName(part, namespaces), secret: authoritySecret };
-  return { namespace: namespaces.monitoring, tls: serves(part, monitoring) ? tls : undefined };
+  return { namespace: namespaces.monitoring, ...(serves(part, monitoring) && { tls }) };
 }
 
 /** Connects to the HTTP API of a monitoring component through a forwarded port. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { selectMembers } from "../../../src/cli/app/live-app.ts";
+import { membersOf, selectMembers } from "../../../src/cli/app/live-app.ts";
 import { deployTimeoutSeconds } from "../../../src/cli/options/deploy-timeout.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { uncalledServiceWarnings } from "../../../src/plan/connections/index.ts";
@@ -106,7 +106,7 @@ test("open knows services by their names and ports, and dashboards with their pa
 });
 
 test("a misspelt service gets a suggestion", () => {
-  expect(() => selectMembers(configOf({}), ["stor"])).toThrow(
+  expect(() => selectMembers(membersOf(configOf({})), ["stor"])).toThrow(
     '"stor" is not a service or a job of this stack; did you mean store?',
   );
 });

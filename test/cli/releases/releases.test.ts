@@ -10,7 +10,7 @@ import { expiredReleases } from "../../../src/cli/releases/release-store.ts";
 import { digestsOf, parseRelease, type Release, releaseObject } from "../../../src/cli/releases/release.ts";
 import { restoreSections, withDigests } from "../../../src/cli/releases/restore-sections.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
-import { findUnrecordedImages } from "../../../src/cli/releases/running-release.ts";
+import { findUnrecordedImages, imageLocation } from "../../../src/cli/releases/running-release.ts";
 import type { Config } from "../../../src/config/parse.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 
@@ -204,7 +204,7 @@ test("an image that dev has deployed is in no release, unlike one that the stack
   const find = (latest: Release) =>
     findUnrecordedImages(
       kubectl,
-      { namespaces: { apps: "apps" }, images: { registry: "example.com" } } as Config,
+      imageLocation({ namespaces: { apps: "apps" }, images: { registry: "example.com" } } as Config),
       "shop",
       latest,
     );
