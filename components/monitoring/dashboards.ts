@@ -12,29 +12,20 @@ import { noSuchFile, packageFiles, packageText, projectFiles, projectText } from
 const shipped = "data/dashboards";
 const key = "quorum:monitoring.grafana.dashboards";
 
-let shippedOnce: { readonly files: readonly DashboardFile[]; readonly problems: readonly Problem[] } | undefined;
+let shippedOnce: readonly DashboardFile[] | undefined;
 
-/** The dashboards of `data/dashboards/<folder>/`, unchanged. */
+/** The dashboards of `data/dashboards/<folder>/`, unchanged. Tests check them, so commands need not. */
 export function shippedDashboards(): readonly DashboardFile[] {
-  return readOnce().files;
+  return (shippedOnce ??= packageFiles(`${shipped}/*/*.json`).map((file) => ({
+    file,
+    folder: basename(dirname(file)),
+    text: packageText(file),
+  })));
 }
 
 /** The pages of `docs/runbooks`, by file name. */
 export function shippedRunbooks(): Record<string, string> {
   return Object.fromEntries(packageFiles("docs/runbooks/*.md").map((file) => [basename(file), packageText(file)]));
-}
-
-/** Read only once: the files do not change while a process runs, and are the same for every stack. */
-function readOnce(): NonNullable<typeof shippedOnce> {
-  if (shippedOnce === undefined) {
-    const files = packageFiles(`${shipped}/*/*.json`).map((file) => ({
-      file,
-      folder: basename(dirname(file)),
-      text: packageText(file),
-    }));
-    shippedOnce = { files, problems: dashboardProblems(files) };
-  }
-  return shippedOnce;
 }
 
 /**
@@ -80,8 +71,7 @@ export function allDashboardProblems(
     };
     return patterns.length === 0 ? [] : [problemAt(key, details)];
   }
-  const { files, problems } = readOnce();
-  if (patterns.length === 0) return [...problems];
+  if (patterns.length === 0) return [];
   const own = ownDashboards(patterns);
-  return [...own.problems, ...dashboardProblems([...files, ...own.files], datasources)];
+  return [...own.problems, ...dashboardProblems([...shippedDashboards(), ...own.files], datasources)];
 }

@@ -7,6 +7,7 @@ import { buildPage } from "./build-page.ts";
 import { compile } from "./compile.ts";
 import { writeReleasedModules } from "./released-modules.ts";
 import { buildVersion } from "./version.ts";
+import { parsedQueriesFile, parseShippedQueries } from "../../src/program/monitoring/parsed-queries.ts";
 
 type Versions = Readonly<Record<string, string>>;
 
@@ -52,6 +53,7 @@ export async function buildPackage(root: string, out: string, options: BuildOpti
   compile(root, out);
   for (const file of globSync(assets, { cwd: root, exclude: notAssets }))
     if (statSync(join(root, file)).isFile()) cpSync(join(root, file), join(out, file));
+  writeFileSync(join(out, parsedQueriesFile), JSON.stringify(parseShippedQueries()));
   await buildPage(out);
   writeReleasedModules(root, out);
   const source = parseJson(readFileSync(join(root, "package.json"), "utf8"), "package.json") as Package;

@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { grafanaDashboards, shippedRunbooks } from "../../../components/monitoring/dashboards.ts";
 import { DashboardsPage } from "../../../components/monitoring/dashboards-page.ts";
 import { Grafana } from "../../../components/monitoring/grafana.ts";
@@ -5,7 +6,7 @@ import { withLayout } from "../../plan/control-plane/balancer/index.ts";
 import { insideUrl, pageImage, partTls } from "../../plan/catalog/index.ts";
 import { datasourceUids } from "../../plan/monitoring/index.ts";
 import { scrapeJobs, steadyInterval } from "../../plan/monitoring/scrape/index.ts";
-import { seriesPresence } from "../../plan/monitoring/rules/index.ts";
+import { seriesPresence, type ParsedQueries } from "../../plan/monitoring/rules/index.ts";
 import { namespaceRoleOf } from "../../plan/calls/index.ts";
 import { pageUrls } from "../../plan/urls/index.ts";
 import type { StackContext } from "../context.ts";
@@ -13,6 +14,9 @@ import type { Platform } from "../platform.ts";
 import { mapValues } from "../../plan/util/index.ts";
 import { rulesOf } from "./metrics.ts";
 import { partArgs, priorityClassOfPart } from "./part-args.ts";
+import { readJsonFile } from "../../system/files.ts";
+import { packageRoot } from "../../system/paths.ts";
+import { parsedQueriesFile } from "./parsed-queries.ts";
 
 /** Creates the dashboards for all metrics. */
 export function createDashboards(context: StackContext, platform: Platform): void {
@@ -90,5 +94,6 @@ function createGrafana(context: StackContext, platform: Platform, canHave: Prese
 /** Returns whether an expression can ever have a result in this stack's Prometheus. */
 export function hasSeries(config: StackContext["config"]): (expression: string) => boolean {
   const jobs = scrapeJobs(withLayout(config));
-  return seriesPresence({ jobs: jobs.map(({ job_name }) => job_name), rules: rulesOf(config, jobs) });
+  const parsed = readJsonFile<ParsedQueries>(join(packageRoot, parsedQueriesFile));
+  return seriesPresence({ jobs: jobs.map(({ job_name }) => job_name), rules: rulesOf(config, jobs), parsed });
 }

@@ -124,7 +124,7 @@ describe("folders", () => {
 describe("files", () => {
   it("of the project are valid, and include the dashboard of the sample's article", () => {
     const files = shippedDashboards();
-    expect(allDashboardProblems([], true)).toEqual([]);
+    expect(dashboardProblems(shippedDashboards())).toEqual([]);
     const seed = files.find(({ text }) => (JSON.parse(text) as { uid: string }).uid === "Dm0tD0Qik");
     expect(JSON.parse(seed?.text ?? "{}")).toMatchObject({
       title: "Business metrics",

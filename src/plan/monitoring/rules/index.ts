@@ -17,7 +17,7 @@ export { ingressBackends } from "./ingress-backends.ts";
 export { quietRelabelling } from "./quiet-workloads.ts";
 export { ruleFileOf } from "./prometheus-rule.ts";
 export { ruleFileProblems, ruleGroups, type RuleText } from "./rule-files.ts";
-export { type ParsedRule, rulesIn, seriesPresence } from "./series-presence.ts";
+export { type ParsedQueries, type ParsedRule, parseQueries, rulesIn, seriesPresence } from "./series-presence.ts";
 export { serviceRules } from "./service-rules.ts";
 export { workloadRules } from "./workload-rules.ts";
 export { alertSilence, backupSilence } from "./silent-alerts.ts";

@@ -1,7 +1,6 @@
-import type { SyntaxNode } from "@lezer/common";
-import { parser } from "@prometheus-io/lezer-promql";
-import { parseYaml } from "../../util/index.ts";
-import { inJavaScript, re2Error, unquoted } from "../promql/index.ts";
+import { contentHash, parseYaml } from "../../util/index.ts";
+import { inJavaScript, re2Error } from "../promql/index.ts";
+import { type RequiredSeries, requiredSeries, type Selector } from "./required-series.ts";
 
 /** The sources of a stack's series. */
 export interface SeriesSources {
@@ -9,6 +8,22 @@ export interface SeriesSources {
   readonly jobs: readonly string[];
   /** Its rule files, by name: those of data/rules, the user's, and generated ones. They are already checked. */
   readonly rules: Readonly<Record<string, string>>;
+  /** Rules and expressions that need not be parsed again. @default none */
+  readonly parsed?: ParsedQueries | undefined;
+}
+
+/** Rule files by the hash of their content, and expressions by their text. */
+export interface ParsedQueries {
+  readonly rules: readonly (readonly [string, readonly ParsedRule[]])[];
+  readonly expressions: readonly (readonly [string, RequiredSeries])[];
+}
+
+/** Parses rule files with their expressions, and further expressions. */
+export function parseQueries(ruleFiles: readonly string[], others: readonly string[]): ParsedQueries {
+  const rules = ruleFiles.map((text) => [contentHash({ text }), rulesIn(text, "a rule file")] as const);
+  const ofRules = rules.flatMap(([, all]) => all.map(({ expr }) => expr));
+  const expressions = new Set([...ofRules, ...Object.values(providersByName), ...others]);
+  return { rules, expressions: [...expressions].map((text) => [text, requiredSeries(text)]) };
 }
 
 export interface ParsedRule {
@@ -46,7 +61,7 @@ const providersByName: Readonly<Record<string, string>> = {
 
 /** Caches of parsed strings that are the same for every stack in a process: most rules, and all panels. */
 const readRules = new Map<string, readonly ParsedRule[]>();
-const readExpressions = new Map<string, SyntaxNode>();
+const readExpressions = new Map<string, RequiredSeries>();
 
 function remembered<Value>(all: Map<string, Value>, text: string, read: (text: string) => Value): Value {
   const value = all.get(text) ?? read(text);
@@ -55,28 +70,26 @@ function remembered<Value>(all: Map<string, Value>, text: string, read: (text: s
 }
 
 /** Returns a test for whether an expression can ever have a result in a stack, based on the sources of its series. */
-export function seriesPresence({ jobs, rules }: SeriesSources): (expression: string) => boolean {
-  const all = Object.entries(rules).flatMap(([file, text]) => remembered(readRules, text, () => rulesIn(text, file)));
+export function seriesPresence({ jobs, rules, parsed }: SeriesSources): (expression: string) => boolean {
+  for (const [hash, found] of parsed?.rules ?? []) readRules.set(hash, found);
+  for (const [text, required] of parsed?.expressions ?? []) readExpressions.set(text, required);
+  const all = Object.entries(rules).flatMap(([file, text]) =>
+    remembered(readRules, contentHash({ text }), () => rulesIn(text, file)),
+  );
   const recorded = Map.groupBy(all, ({ record }) => record);
   const known = new Map<string, boolean>();
 
   /** @param outer matchers on the labels of the result, which come from the inner expression */
   const canBe = (expression: string, outer: readonly Matcher[] = []): boolean => {
-    const resultOf = (node: SyntaxNode): boolean | undefined => {
-      if (node.name === "VectorSelector") return selected(expression, node, outer);
-      if (node.name === "FunctionCall" && /^absent/.test(expression.slice(node.from, node.to))) return true;
-      const parts = childrenOf(node).map(resultOf);
-      if (node.name === "BinaryExpr" && node.getChild("Unless")) return parts[0];
-      const found = parts.filter((part) => part !== undefined);
-      if (found.length === 0) return undefined;
-      return node.name === "BinaryExpr" && node.getChild("Or") ? found.includes(true) : !found.includes(false);
+    const exists = (required: RequiredSeries): boolean => {
+      if ("all" in required) return required.all.every(exists);
+      return "any" in required ? required.any.some(exists) : selected(required, outer);
     };
-    // An expression without series always has a result.
-    return resultOf(remembered(readExpressions, expression, (text) => parser.parse(text).topNode)) ?? true;
+    return exists(remembered(readExpressions, expression, requiredSeries));
   };
 
-  const selected = (expression: string, node: SyntaxNode, outer: readonly Matcher[]): boolean => {
-    const { name, matchers } = selectorOf(expression, node);
+  const selected = ({ name, matchers: written }: Selector, outer: readonly Matcher[]): boolean => {
+    const matchers = written.map(matcherOf);
     const isIntended = ({ labels = {} }: ParsedRule) =>
       [...matchers, ...outer].every(({ label, fits }) => labels[label] === undefined || fits(labels[label]));
     if (name === "ALERTS") {
@@ -110,28 +123,11 @@ export function seriesPresence({ jobs, rules }: SeriesSources): (expression: str
   return hasSeries;
 }
 
-function childrenOf(node: SyntaxNode): SyntaxNode[] {
-  const children: SyntaxNode[] = [];
-  for (let child = node.firstChild; child !== null; child = child.nextSibling) children.push(child);
-  return children;
-}
-
-function selectorOf(expression: string, selector: SyntaxNode): { name: string; matchers: Matcher[] } {
-  const textOf = (node: SyntaxNode | null) => (node === null ? "" : expression.slice(node.from, node.to));
-  const matchers = (selector.getChild("LabelMatchers")?.getChildren("UnquotedLabelMatcher") ?? []).map(
-    (matcher): Matcher => {
-      const operator = textOf(matcher.getChild("MatchOp"));
-      const desired = unquoted(textOf(matcher.getChild("StringLiteral")));
-      const isPattern = operator.endsWith("~");
-      // A dashboard variable can have any value.
-      const isOpen = /\$\{?\w/.test(desired) || (isPattern && re2Error(desired) !== undefined);
-      const pattern = isPattern && !isOpen ? inJavaScript(`^(?:${desired})$`) : undefined;
-      const isSame = (value: string) => pattern?.test(value) ?? value === desired;
-      return {
-        label: textOf(matcher.getChild("LabelName")),
-        fits: (value) => isOpen || isSame(value) !== operator.startsWith("!"),
-      };
-    },
-  );
-  return { name: textOf(selector.getChild("Identifier")), matchers };
+function matcherOf([label, operator, desired]: Selector["matchers"][number]): Matcher {
+  const isPattern = operator.endsWith("~");
+  // A dashboard variable can have any value.
+  const isOpen = /\$\{?\w/.test(desired) || (isPattern && re2Error(desired) !== undefined);
+  const pattern = isPattern && !isOpen ? inJavaScript(`^(?:${desired})$`) : undefined;
+  const isSame = (value: string) => pattern?.test(value) ?? value === desired;
+  return { label, fits: (value) => isOpen || isSame(value) !== operator.startsWith("!") };
 }
