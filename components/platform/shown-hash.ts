@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { secretHash } from "../../src/plan/util/index.ts";
+import { secretHashAsync } from "../../src/plan/util/index.ts";
 
 /**
  * A hash of secrets that is not secret itself: otherwise the whole pod template would be secret, and no preview could show its changes.
@@ -12,5 +12,5 @@ export function publicHash(
   scope: pulumi.Input<string>,
 ): pulumi.Output<string> {
   const strings: pulumi.Input<Record<string, string>> = pulumi.output(secrets);
-  return pulumi.unsecret(pulumi.all([strings, scope]).apply(([content, of]) => secretHash(content, of)));
+  return pulumi.unsecret(pulumi.all([strings, scope]).apply(([content, of]) => secretHashAsync(content, of)));
 }

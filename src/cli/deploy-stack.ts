@@ -13,6 +13,8 @@ import { keepRunningSecrets, withNewSecrets, withPullPasswords } from "./secrets
 import { reachCluster } from "./secrets/stack-store.ts";
 import * as steps from "./steps.ts";
 import { skipUnchangedHosts } from "./control-plane/unchanged-hosts.ts";
+import { shareReads } from "../system/read-proxy.ts";
+import { shareLogins } from "../engine/hosts/shared-logins.ts";
 
 /** Where a deployment gets its services, jobs and images. Hosts and all other sections always come from the stack file. */
 export type AppSource =
@@ -46,7 +48,7 @@ export interface DeployHooks extends Pick<UpOptions, "applied" | "ready" | "expe
 }
 
 /** Deploys a stack. Every command that does so calls this function, so a step that is added here applies to all of them. */
-export function deployStack(run: Run, app: AppSource, hooks: DeployHooks = {}): Promise<Run> {
+export async function deployStack(run: Run, app: AppSource, hooks: DeployHooks = {}): Promise<Run> {
   const {
     isStage,
     fillsRegistry,
@@ -61,7 +63,10 @@ export function deployStack(run: Run, app: AppSource, hooks: DeployHooks = {}): 
   const isDev = openDevEngine !== undefined;
   const isCommand = pulumiUp === undefined;
   const isLast = isStage !== true;
-  return runSteps(run, [
+  using _reads = shareReads();
+  // An operation may replace or restart a host during its deployment.
+  await using _logins = needsHosts === true ? undefined : shareLogins();
+  return await runSteps(run, [
     isCommand && (app.from === "checkout" || app.from === "images") && pinTags,
     isCommand ? (current: Run) => resolveApp(current, app) : guardEphemeral,
     (app.from === "checkout" || app.from === "images") && checkCheckout,
@@ -85,7 +90,7 @@ export function deployStack(run: Run, app: AppSource, hooks: DeployHooks = {}): 
     isLast && app.from === "checkout" && steps.deleteOldImages,
     steps.printRemainingDifferences,
     isLast && isCommand && steps.resolveUrls,
-    isLast && isCommand && steps.printExistingCluster,
+    isLast && isCommand && steps.printAccessHints,
     isLast && steps.verifyBackups,
     isLast && steps.verifyCertificates,
     isLast && !isDev && warnOfQuietFaults,

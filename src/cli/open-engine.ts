@@ -199,6 +199,7 @@ export async function openSession(run: Run, secrets: "required" | "available" = 
     ownHosts: config.controlPlane.mode === "kubeadm" && config.controlPlane.local,
     pushed: (image) => attachDocuments(image, log),
     enforcePolicy: (objects, report) => {
+      run.checkObjects?.(objects, report);
       enforce(evaluatePolicies(config, stack.name, objects), report);
     },
     log,

@@ -12,6 +12,7 @@ import { refuseAmbiguous, refuseOtherSelection } from "./options/choose-stack.ts
 import type { StackEngine } from "./open-engine.ts";
 import type { Checkout, Release } from "./releases/release.ts";
 import type { StoreChanges } from "./secrets/save-secrets.ts";
+import type { Session } from "../engine/session/session.ts";
 import type { OffNodes } from "../engine/kubernetes/off-nodes.ts";
 import { stackLine } from "./stack-line.ts";
 
@@ -41,6 +42,8 @@ export interface Run {
   readonly hidesSecrets?: boolean;
   /** What the deployment adds to the store of secrets. */
   readonly storeChanges?: StoreChanges;
+  /** Set by `checkCapacity`, if it leaves its check to the engine. */
+  readonly checkObjects?: Session["enforcePolicy"];
   /** Set by `apply`. */
   readonly outputs?: Outputs;
   readonly summary?: Counts | undefined;

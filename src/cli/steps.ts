@@ -13,7 +13,6 @@ import { accessHints, withBalancedUrls } from "./access-hints.ts";
 import { reportingKilledPods } from "./app/killed-pods.ts";
 import { migrationsOf, withJobLogs } from "./app/migration-logs.ts";
 import { waitForCertificates } from "./certificates.ts";
-import { formatExisting, reportExisting } from "./control-plane/existing-report.ts";
 import { compareHosts } from "./control-plane/host-check.ts";
 import { hostNeeds } from "./control-plane/prepare-hosts.ts";
 import type { DeployHooks } from "./deploy-stack.ts";
@@ -172,15 +171,10 @@ export function printOutputs({ outputs = {}, log }: Run): void {
   for (const line of outputLines({ ...shown, portForward, urls })) log(line);
 }
 
-/** Reports on a cluster that quorum does not manage, and on how to reach services that have no address there. */
-export async function printExistingCluster({ stack, log }: Run): Promise<void> {
+/** Says how to reach the services that have no address in a cluster that quorum does not manage. */
+export async function printAccessHints({ stack, log }: Run): Promise<void> {
   if (stack.config().controlPlane.mode !== "existing") return;
   const { config, kubectl } = await openStackCluster(stack);
-  const rows = await reportExisting(config, kubectl);
-  if (!isConcise()) log(formatExisting(rows, "text"));
-  else
-    for (const { what, found, warning } of rows)
-      if (warning !== undefined) log(`warning: ${what}: ${found}; ${warning}`);
   for (const line of await accessHints(config, kubectl)) log(line);
 }
 

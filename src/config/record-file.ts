@@ -22,10 +22,15 @@ export interface ClusterRecordFile extends ClusterRecord {
 /** Format of the files that are written. Format 1 has no `id`, and 2 no `apiVersions` and `nodePlatforms`. */
 export const recordFormat = 3;
 
+let last: { readonly text: string; readonly record: ClusterRecordFile } | undefined;
+
 /** @returns undefined if there is no such file. @throws InputError with each wrong key */
 export function readRecord(file: string): ClusterRecordFile | undefined {
   if (!existsSync(file)) return undefined;
-  return checkedRecord(parseYaml(readTextFile(file), basename(file)), basename(file));
+  const text = readTextFile(file);
+  // Each step of a command reads it.
+  if (last?.text !== text) last = { text, record: checkedRecord(parseYaml(text, basename(file)), basename(file)) };
+  return last.record;
 }
 
 function checkedRecord(value: unknown, name: string): ClusterRecordFile {

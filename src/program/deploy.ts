@@ -74,7 +74,7 @@ async function declareStack(options: DeployOptions, supervisor: Supervisor | und
   const cluster = new ControlPlane("control-plane", config.controlPlane);
   await supervisor?.check(cluster.access, options);
   const context = await withDetectedCluster(openStack(config, stack, cluster, localNodes));
-  for (const check of preflightChecks) await check(context);
+  await Promise.all(preflightChecks.map((check) => check(context)));
 
   const services = new CreatedServices();
   const patches = new ObjectPatches(config.patches);

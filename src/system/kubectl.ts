@@ -1,14 +1,15 @@
 import { type ChildProcessByStdio, spawn } from "node:child_process";
-import { createWriteStream } from "node:fs";
+import { createWriteStream, readFileSync } from "node:fs";
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import { withoutKubeconfig } from "../plan/util/index.ts";
+import { withoutKubeconfig, attempt } from "../plan/util/index.ts";
 import { fromHome } from "../config/home-path.ts";
-import { endOf, type ProcessResult, runProcess } from "./process.ts";
-import { ReadProxy } from "./read-proxy.ts";
+import { endOf, type ProcessResult, runProcess, refuseIfInterrupted } from "./process.ts";
+import { ReadProxy, sharedProxy } from "./read-proxy.ts";
 import { maskSecrets } from "./secret-values.ts";
 import { answeringServerFlags } from "./api-address.ts";
+import { proxiedGet, rawResult } from "./proxied-get.ts";
 
 /** Selects the cluster. One of the two is always set, so the current context is never used by accident. */
 export interface KubectlTarget {
@@ -77,7 +78,7 @@ const isRetried = ([verb = "", ...args]: readonly string[]): boolean =>
 /** kubectl for one cluster. All cluster requests in this repository, and their error handling, go through it. */
 export class KubectlClient {
   readonly #settings: KubectlSettings;
-  readonly #proxy = new ReadProxy((args) => this.start(args));
+  readonly #proxy = new ReadProxy();
   #hasResponded = false;
   #serverFlags: readonly string[] = [];
 
@@ -87,15 +88,6 @@ export class KubectlClient {
 
   /** Runs any command and returns its output. @throws KubectlError */
   async call(args: readonly string[], call: KubectlCall = {}): Promise<string> {
-    const [verb, flag, path] = args;
-    if (verb === "get" && flag === "--raw" && path !== undefined && args.length === 3) {
-      await this.#chooseServer();
-      const body = await this.#proxy.read(path, call.timeoutSeconds ?? this.#settings.timeoutSeconds ?? 30);
-      if (body !== undefined) {
-        this.#hasResponded = true;
-        return body;
-      }
-    }
     const result = await this.run(args, call);
     if (result.code !== 0) throw this.failure(result.stderr);
     return result.stdout;
@@ -143,17 +135,25 @@ export class KubectlClient {
     const end = args.includes("--") ? args.indexOf("--") : args.length;
     const argv = args.toSpliced(end, 0, `--request-timeout=${timeoutSeconds ?? 30}s`);
     await this.#chooseServer();
+    const proxied = await this.#readThroughProxy(args, call, timeoutSeconds ?? 30);
+    if (proxied !== undefined) {
+      this.#hasResponded = true;
+      return proxied;
+    }
     const ends = performance.now() + (timeoutSeconds ?? outageSeconds) * 1000;
-    for (let attempt = 1; ; attempt++) {
+    for (let tries = 1; ; tries++) {
       const result = await runProcess(this.#settings.path, this.#withCluster(argv), call);
       if (result.code !== 0 && call.signal?.aborted === true) return { ...result, stderr: "no answer in time" };
       const message = result.code === 0 ? "" : aboutApiServer(errorLines(result.stderr));
       if (!noConnection.test(message) && !transient.test(message)) {
         this.#hasResponded = true;
+        // The first request is kubectl's own: a login plugin may wait for the user, and a cluster that is down is waited for only once.
+        const shared = result.code === 0 && args[0] === "get" ? this.#sharedProxy() : undefined;
+        if (shared !== undefined) shared.isKept = true;
         return result;
       }
       await this.#chooseServer(true);
-      const mayRecover = this.#hasResponded || (transient.test(message) && attempt < firstAttempts);
+      const mayRecover = this.#hasResponded || (transient.test(message) && tries < firstAttempts);
       if (!idempotent || !mayRecover || performance.now() > ends) return result;
       await sleep(1000);
     }
@@ -163,6 +163,31 @@ export class KubectlClient {
   protected failure(stderr: string): Error {
     const lines = errorLines(stderr);
     return unreachable(aboutApiServer(lines), this.#settings) ?? new KubectlError(lines);
+  }
+
+  async #readThroughProxy(
+    [verb, ...args]: readonly string[],
+    { input, evenIfInterrupted }: KubectlCall,
+    timeoutSeconds: number,
+  ): Promise<ProcessResult | undefined> {
+    // Ctrl-C in a terminal also ends the proxy.
+    if (verb !== "get" || evenIfInterrupted === true) return undefined;
+    refuseIfInterrupted();
+    const proxy = this.#sharedProxy() ?? this.#proxy;
+    const kubectl = [this.#settings.path, ...this.#withCluster([])];
+    const read = (path: string) => proxy.read(kubectl, path, timeoutSeconds);
+    const [flag, path = ""] = args;
+    if (flag === "--raw" && args.length === 2) return rawResult(await read(path));
+    return proxy.isKept ? proxiedGet({ read, discovery: proxy.discovery }, args, input) : undefined;
+  }
+
+  /** A kubeconfig counts by its content: a host step can renew it, and the program has a temporary copy. */
+  #sharedProxy(): ReadProxy | undefined {
+    const { kubeconfig, context } = this.#settings.access;
+    return sharedProxy(() => {
+      const text = kubeconfig && (attempt(() => readFileSync(fromHome(kubeconfig), "utf8")) ?? kubeconfig);
+      return JSON.stringify([text?.trim(), context, this.#serverFlags]);
+    });
   }
 
   /** Only the clusters that quorum has created are selected without a context. */

@@ -1,91 +1,132 @@
-import type { ChildProcessByStdio } from "node:child_process";
+import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
+import type { Agent } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { setImmediate } from "node:timers/promises";
 
-type Start = (args: readonly string[]) => ChildProcessByStdio<null, Readable, Readable>;
+export interface ApiResponse {
+  readonly status: number | undefined;
+  readonly body: string;
+}
 
 /** Fewer simultaneous reads are as fast with a kubectl for each. */
 const minReads = 3;
+const maxSockets = 16;
+/** A connection to a server that has lost its power stays silent. After this time kubectl takes over, which can choose another server. */
+const maxSeconds = 10;
+
+let shared: Map<string, ReadProxy> | undefined;
+
+/** Until the result is disposed, all clients of a cluster read through one proxy. */
+export function shareReads(): Disposable | undefined {
+  if (shared !== undefined || process.platform === "win32") return undefined;
+  const proxies = (shared = new Map<string, ReadProxy>());
+  return {
+    [Symbol.dispose]: () => {
+      shared = undefined;
+      for (const proxy of proxies.values()) proxy.stop();
+    },
+  };
+}
+
+/** The shared proxy of a cluster; undefined unless reads are shared. @param keyOf identifies the server and the credentials */
+export function sharedProxy(keyOf: () => string): ReadProxy | undefined {
+  if (shared === undefined) return undefined;
+  const key = keyOf();
+  if (!shared.has(key)) shared.set(key, new ReadProxy());
+  return shared.get(key);
+}
 
 /**
- * Sends a burst of reads through one `kubectl proxy`, as each start of kubectl costs far more than its request. The proxy is read-only,
- * listens on a socket that only this user can open, and ends with the burst.
+ * Sends reads through one `kubectl proxy`, as each start of kubectl costs far more than its request. The proxy is read-only, and
+ * listens on a socket that only this user can open. It ends with a burst of reads, unless it is kept.
  */
 export class ReadProxy {
-  readonly #start: Start;
+  /** Whether it serves single reads too, until it is stopped. */
+  isKept = false;
+  /** The API server's lists of resources, by their path. */
+  readonly discovery = new Map<string, Promise<unknown>>();
   #reads = 0;
   #running: RunningProxy | undefined;
 
-  constructor(start: Start) {
-    this.#start = start;
-  }
-
-  /** @returns undefined if there is no burst, no proxy or no success: kubectl itself then reads the path, and explains any error */
-  async read(path: string, timeoutSeconds: number): Promise<string | undefined> {
+  /**
+   * @param kubectl the program, and the flags that select the cluster
+   * @returns undefined if there is no burst, no proxy or no response: kubectl itself then reads the path, and explains any error
+   */
+  async read(kubectl: readonly string[], path: string, timeoutSeconds: number): Promise<ApiResponse | undefined> {
     if (process.platform === "win32") return undefined;
     this.#reads++;
+    let running: RunningProxy | undefined;
     try {
       await setImmediate();
-      if (this.#reads >= minReads) this.#running ??= startProxy(this.#start);
-      const socketPath = await this.#running?.socket;
-      return socketPath === undefined ? undefined : await request(socketPath, path, timeoutSeconds);
+      if (this.isKept || this.#reads >= minReads) this.#running ??= startProxy(kubectl);
+      running = this.#running;
+      const socketPath = await running?.socket;
+      if (running === undefined || socketPath === undefined) return undefined;
+      return await request(running.agent, socketPath, path, Math.min(timeoutSeconds, maxSeconds));
     } catch {
+      // A node or a pod that is silent says nothing about the connection.
+      if (running === this.#running && !path.includes("/proxy/")) this.stop();
       return undefined;
     } finally {
       // A turn later, as a response often leads to the next read.
-      void setImmediate().then(() => this.#release());
+      void setImmediate().then(() => {
+        if (--this.#reads === 0 && !this.isKept) this.stop();
+      });
     }
   }
 
-  #release(): void {
-    if (--this.#reads > 0) return;
+  stop(): void {
     this.#running?.stop();
     this.#running = undefined;
+    this.isKept = false;
   }
 }
 
 interface RunningProxy {
   /** Undefined if it does not start. */
   readonly socket: Promise<string | undefined>;
+  readonly agent: Agent;
   readonly stop: () => void;
 }
 
-function startProxy(start: Start): RunningProxy {
+/** Runs its arguments until its input closes, so that no proxy outlives a command that is killed. */
+const untilInputCloses = 'exec 3<&0; (read -r _ <&3; kill $$) >/dev/null 2>&1 & exec "$@" </dev/null';
+
+// An import of this module also loads Node's WebSocket client.
+const http = () => process.getBuiltinModule("node:http");
+
+function startProxy(kubectl: readonly string[]): RunningProxy {
   const directory = mkdtempSync(join(tmpdir(), "quorum-"));
   const path = join(directory, "api");
   // A server's URL can have a path, as with Rancher.
-  const child = start([
-    "proxy",
-    `--unix-socket=${path}`,
-    "--append-server-path",
-    "--reject-methods=^(POST|PUT|PATCH|DELETE)$",
-  ]);
-  child.stderr.resume();
+  const flags = [`--unix-socket=${path}`, "--append-server-path", "--reject-methods=^(POST|PUT|PATCH|DELETE)$"];
+  const child = spawn("/bin/sh", ["-c", untilInputCloses, "sh", ...kubectl, "proxy", ...flags], {
+    stdio: ["pipe", "pipe", "ignore"],
+  });
   const socket = new Promise<string | undefined>((resolve) => {
     child.stdout.once("data", () => resolve(path));
     for (const event of ["error", "close"]) child.once(event, () => resolve(undefined));
   });
+  const agent = new (http().Agent)({ keepAlive: true, maxSockets });
   const stop = () => {
     process.off("exit", stop);
-    child.kill();
+    agent.destroy();
+    for (const stream of [child.stdin, child.stdout]) stream.destroy();
     rmSync(directory, { recursive: true, force: true });
   };
   process.once("exit", stop);
-  return { socket, stop };
+  return { socket, agent, stop };
 }
 
-function request(socketPath: string, path: string, timeoutSeconds: number): Promise<string | undefined> {
+function request(agent: Agent, socketPath: string, path: string, timeoutSeconds: number): Promise<ApiResponse> {
   return new Promise((resolve, reject) => {
-    // An import of this module also loads Node's WebSocket client.
-    process
-      .getBuiltinModule("node:http")
-      .get({ socketPath, path, agent: false, signal: AbortSignal.timeout(timeoutSeconds * 1000) }, (response) => {
-        text(response).then((body) => resolve(response.statusCode === 200 ? body : undefined), reject);
+    http()
+      .get({ socketPath, path, agent, signal: AbortSignal.timeout(timeoutSeconds * 1000) }, (response) => {
+        text(response).then((body) => resolve({ status: response.statusCode, body }), reject);
       })
-      .once("error", reject);
+      .on("error", reject);
   });
 }

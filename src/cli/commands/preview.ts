@@ -12,6 +12,7 @@ import { createRun, type Run, runSteps } from "../run.ts";
 import { chooseSecrets } from "../secrets/checkout-secrets.ts";
 import { printEngine } from "../steps.ts";
 import { skipUnchangedHosts } from "../control-plane/unchanged-hosts.ts";
+import { shareReads } from "../../system/read-proxy.ts";
 
 /** `npx quorum preview`: shows what `up` would change. With --json, standard output contains only one JSON document. */
 export async function preview(argv: string[]): Promise<number> {
@@ -20,6 +21,7 @@ export async function preview(argv: string[]): Promise<number> {
     throw new Error("--expect-no-changes cannot be combined with --json; read its summary instead");
   const log = options.json ? printToStderr : printLine;
   using _progress = showProgress(options);
+  using _reads = shareReads();
   const run = await resolveApp(createRun(options, log, log), appOf(options));
   await runSteps(run, [
     previewPins,
@@ -33,7 +35,7 @@ export async function preview(argv: string[]): Promise<number> {
   return 0;
 }
 
-const previewCapacity = (run: Run): Promise<void> => checkCapacity(run, "nodes");
+const previewCapacity = (run: Run): Promise<Run> => checkCapacity(run, "nodes");
 const previewSecrets = (run: Run): Promise<Run> => chooseSecrets(run, { mayHide: true });
 
 async function printChanges(run: Run): Promise<void> {

@@ -5,6 +5,7 @@ import { defaultsOf } from "../../config/schema/editions.ts";
 import { Ssh } from "../../engine/hosts/ssh.ts";
 import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
 import { getItems } from "../../engine/kubernetes/read-objects.ts";
+import type { DesiredObject } from "../../engine/runtime/objects.ts";
 import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { type Capacity, compareCapacity, hostRooms, type Machine, stackRequests } from "../../plan/capacity/index.ts";
 import { planControlPlane } from "../../plan/control-plane/index.ts";
@@ -15,6 +16,7 @@ import { kubectlFor } from "../open-cluster.ts";
 import type { Run } from "../run.ts";
 import { describeHost } from "./describe-host.ts";
 import { addressOf } from "./run-operation.ts";
+import { areHostStepsRecorded } from "./unchanged-hosts.ts";
 
 /** Where the sizes of the hosts come from. Each source includes those before it. */
 type SizeSource = "file" | "nodes" | "ssh";
@@ -28,9 +30,15 @@ interface LiveNode {
 const optionalParts = ["zipkin", "loki", "victoriaLogs", "grafana"] as const;
 
 /** A step of `up` and `preview`. @throws if the stack can never run on its hosts */
-export async function checkCapacity(run: Run, source: SizeSource): Promise<void> {
+export async function checkCapacity(run: Run, source: SizeSource): Promise<Run> {
   // Targets may be the way to repair such a stack.
-  if (run.options.targets === undefined) reportCapacity(run, await capacityOf(run, source));
+  const compare = run.options.targets === undefined ? await comparerOf(run.stack, source) : undefined;
+  if (compare === undefined) return run;
+  // If no host is about to change, the check can wait for the engine's objects, and needs no render of its own.
+  if (run.engine?.engine === "direct" && (await areHostStepsRecorded(run)))
+    return { ...run, checkObjects: (objects, log) => reportCapacity({ ...run, log }, compare(objects)) };
+  reportCapacity(run, await compareRender(run, compare));
+  return run;
 }
 
 /** Prints the warnings. @throws with the problems, from edition 4 on */
@@ -42,10 +50,14 @@ export function reportCapacity({ stack, log }: Pick<Run, "stack" | "log">, capac
 }
 
 /** Compares the objects of the stack file with its hosts; undefined if their sizes are unknown, or they share this machine. */
-export async function capacityOf(
-  { stack, log }: Pick<Run, "stack" | "log">,
-  source: SizeSource,
-): Promise<Capacity | undefined> {
+export async function capacityOf(run: Pick<Run, "stack" | "log">, source: SizeSource): Promise<Capacity | undefined> {
+  const compare = await comparerOf(run.stack, source);
+  return compare && compareRender(run, compare);
+}
+
+type Comparer = (objects: readonly DesiredObject[]) => Capacity;
+
+async function comparerOf(stack: Stack, source: SizeSource): Promise<Comparer | undefined> {
   const config = stack.config();
   const { controlPlane, monitoring, mesh } = config;
   if (controlPlane.mode !== "kubeadm" || controlPlane.local) return undefined;
@@ -55,6 +67,17 @@ export async function capacityOf(
   const measured = source === "ssh" && others.length > 0 ? await measure(stack, others) : [];
   const rooms = hostRooms(controlPlane, plan, new Map([...nodes, ...measured]));
   if (rooms === undefined) return undefined;
+  const optional = optionalParts.filter((part) => monitoring[part].enabled).map((part) => `quorum:monitoring.${part}`);
+  return (desired) => {
+    const objects = desired.map(({ object }) => object);
+    return compareCapacity(stackRequests(objects, mesh), rooms, optional);
+  };
+}
+
+async function compareRender(
+  { stack, log }: Pick<Run, "stack" | "log">,
+  compare: Comparer,
+): Promise<Capacity | undefined> {
   const { renderObjects } = await import("../../engine/session/render-program.ts");
   const { deploy } = await import("../../program/deploy.ts");
   // The user's own program is not run, as it may be the caller.
@@ -63,16 +86,7 @@ export async function capacityOf(
     if (error instanceof Interrupted) throw error;
     log(`warning: the stack is not compared with its hosts, as it cannot be rendered: ${(error as Error).message}`);
   });
-  if (rendered === undefined) return undefined;
-  const optional = optionalParts.filter((part) => monitoring[part].enabled).map((part) => `quorum:monitoring.${part}`);
-  return compareCapacity(
-    stackRequests(
-      rendered.map(({ object }) => object),
-      mesh,
-    ),
-    rooms,
-    optional,
-  );
+  return rendered === undefined ? undefined : compare(rendered);
 }
 
 /** A cluster or a host that does not answer is reported by the steps that need it. */
@@ -83,7 +97,7 @@ function ignoreFailure(error: unknown): [string, Machine][] {
 
 async function readNodes(config: Config, stack: string): Promise<[string, Machine][]> {
   if (!existsSync(kubeconfigFile(workspace, stack))) return [];
-  const nodes = await getItems<LiveNode>(await kubectlFor(config, stack), ["nodes", "--request-timeout=10s"]);
+  const nodes = await getItems<LiveNode>(await kubectlFor(config, stack), ["nodes"], { timeoutSeconds: 10 });
   return nodes.flatMap(({ metadata, spec, status }): [string, Machine][] => {
     const [cpus, memory, disk] = ["cpu", "memory", "ephemeral-storage"].map((name) =>
       parseQuantity(status?.capacity?.[name]),

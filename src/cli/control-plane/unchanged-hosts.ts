@@ -32,6 +32,13 @@ function stepsHash({ controlPlane: settings, images }: Config): string | undefin
 const recordedHash = async (kubectl: Kubectl): Promise<unknown> =>
   valueAt(await getOne(kubectl, "configmap", systemNamespace, recordName), ["data", "steps"]);
 
+/** Whether the cluster shows that its hosts have run the steps of the stack. */
+export async function areHostStepsRecorded(run: Run): Promise<boolean> {
+  if (lacksKubeconfig(run) || run.engine?.isUnchecked === true) return false;
+  const { kubectl } = await openStackCluster(run.stack);
+  return (await recordedHash(kubectl).catch(ignoreOutage)) === stepsHash(run.stack.config());
+}
+
 /** Records in the cluster that the hosts have run the steps of the stack. Without the record, the next deployment only needs SSH again. */
 export async function recordHostSteps(run: Run): Promise<void> {
   const steps = stepsHash(run.stack.config());

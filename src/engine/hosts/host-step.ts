@@ -128,6 +128,7 @@ export class HostStepProvider {
       ssh.run(address, runStepScript(script), stepMarkers.step, {
         ...(hidesStdout(resource) ? {} : { onStdout: keep }),
         onStderr: keep,
+        isUnshared: true,
       }),
     );
     const { stdout } = result;

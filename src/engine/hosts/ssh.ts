@@ -5,6 +5,7 @@ import { type Workspace, writeAtomically } from "../../system/files.ts";
 import { knownAs } from "../../system/host-keys.ts";
 import { removeLeftovers } from "../../system/lock.ts";
 import { lastLines, type ProcessResult, runProcess } from "../../system/process.ts";
+import { sharingOptions } from "./shared-logins.ts";
 
 /** SSH connection settings of a host; `name` is for messages. */
 export interface HostAddress {
@@ -43,6 +44,8 @@ export interface ScriptOutput {
   readonly onStderr?: (text: string) => void;
   /** Closes the connection. */
   readonly signal?: AbortSignal | undefined;
+  /** Whether the script gets a connection of its own, which ends with the client. @default false */
+  readonly isUnshared?: boolean;
 }
 
 const connectTimeoutSeconds = 10;
@@ -70,8 +73,11 @@ export class Ssh {
     if (address.privateKey?.startsWith("unset:") === true) {
       throw new SshLoginError(address, { rule: "is not accessible yet: its private key does not exist" });
     }
-    const { onStdout, onStderr, signal } = output;
-    const result = await runProcess("ssh", this.commandLine(address), {
+    const { onStdout, onStderr, signal, isUnshared = false } = output;
+    const { host, port, user, privateKey, hostKey, bastion } = address;
+    const login = JSON.stringify([host, port, user, privateKey, hostKey, bastion?.host]);
+    const sharing = isUnshared ? [] : sharingOptions(login);
+    const result = await runProcess("ssh", [...sharing, ...this.commandLine(address)], {
       input: script,
       signal,
       ...(onStdout === undefined ? {} : { onStdout: (text) => onStdout(text.replace(`${marker}\n`, "")) }),

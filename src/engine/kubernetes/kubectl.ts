@@ -57,7 +57,7 @@ export class LiveObjects {
   }
 }
 
-/** The kubectl operations that the engine needs; each is one process, regardless of the number of objects. */
+/** The kubectl operations that the engine needs; each is at most one process, regardless of the number of objects. */
 export class Kubectl extends KubectlClient {
   /** The objects that exist. Objects whose kind or namespace does not exist yet are omitted. */
   async get(identities: readonly ObjectIdentity[]): Promise<KubeObject[]> {

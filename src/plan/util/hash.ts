@@ -1,4 +1,4 @@
-import { createHash, scryptSync } from "node:crypto";
+import { createHash, scrypt, scryptSync } from "node:crypto";
 import { byKey } from "./collections.ts";
 
 /** Short, stable digest of a mapping of strings, regardless of the order of its keys. */
@@ -16,12 +16,27 @@ export function contentHash(content: Readonly<Record<string, string>>): string {
  * @param scope what the content belongs to, so that equal secrets of two places do not show as equal
  */
 export function secretHash(content: Readonly<Record<string, string>>, scope: string): string {
-  const salt = `quorum/${scope}`;
-  const text = sorted(content);
-  const key = JSON.stringify([salt, text]);
+  const { salt, text, key } = inputOf(content, scope);
   const hash = known.get(key) ?? scryptSync(text, salt, digits / 2, cost).toString("hex");
   known.set(key, hash);
   return hash;
+}
+
+/** Computes `secretHash` in another thread, so that the hashes of a stack do not wait for each other. */
+export async function secretHashAsync(content: Readonly<Record<string, string>>, scope: string): Promise<string> {
+  const { salt, text, key } = inputOf(content, scope);
+  const hash =
+    known.get(key) ??
+    (await new Promise<string>((resolve, reject) => {
+      scrypt(text, salt, digits / 2, cost, (error, bytes) => (error ? reject(error) : resolve(bytes.toString("hex"))));
+    }));
+  known.set(key, hash);
+  return hash;
+}
+
+function inputOf(content: Readonly<Record<string, string>>, scope: string): Record<"salt" | "text" | "key", string> {
+  const [salt, text] = [`quorum/${scope}`, sorted(content)];
+  return { salt, text, key: JSON.stringify([salt, text]) };
 }
 
 const cost = { N: 2 ** 15, r: 8, p: 1, maxmem: 2 ** 26 };

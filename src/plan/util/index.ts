@@ -1,7 +1,7 @@
 export { decodeText, UnreadableBytes } from "./bytes.ts";
 export { type IgnoreRules, parseDockerIgnore } from "./docker-ignore.ts";
 export { glob } from "./glob.ts";
-export { contentHash, secretHash } from "./hash.ts";
+export { contentHash, secretHash, secretHashAsync } from "./hash.ts";
 export { parseJson } from "./json.ts";
 export { type PlanFormat, planTable } from "./plan-table.ts";
 export * from "./problems.ts";

@@ -1,0 +1,167 @@
+import { parseArgs } from "node:util";
+import { attempt, isMapping, parseJson, withoutKeys } from "../plan/util/index.ts";
+import type { ProcessResult } from "./process.ts";
+import type { ApiResponse, ReadProxy } from "./read-proxy.ts";
+
+interface Api extends Pick<ReadProxy, "discovery"> {
+  readonly read: (path: string) => Promise<ApiResponse | undefined>;
+}
+
+interface Resource {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly name: string;
+  readonly shortNames?: readonly string[];
+  readonly namespaced: boolean;
+}
+
+interface ApiObject {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: { readonly name: string; readonly namespace?: string; readonly [field: string]: unknown };
+}
+
+interface ApiList {
+  readonly metadata?: { readonly continue?: string };
+  readonly items: readonly ApiObject[];
+}
+
+interface Status {
+  readonly kind?: string;
+  readonly reason?: string;
+  readonly message?: string;
+  readonly details?: { readonly name?: string };
+}
+
+const options = {
+  filename: { type: "string", short: "f" },
+  namespace: { type: "string", short: "n" },
+  "all-namespaces": { type: "boolean", short: "A" },
+  selector: { type: "string", short: "l" },
+  "field-selector": { type: "string" },
+  output: { type: "string", short: "o" },
+  "ignore-not-found": { type: "boolean" },
+  "show-managed-fields": { type: "boolean" },
+} as const;
+
+/** The APIs in which a resource is looked for by its plain name. kubectl also prefers them to those of operators. */
+const builtInApis = ["v1", "apps/v1", "batch/v1"];
+/** kubectl reads longer lists in pages of this size. */
+const pageSize = "500";
+
+class NeedsKubectl extends Error {}
+
+/** What `kubectl get --raw` makes of a response; undefined for the errors that only kubectl can explain or retry. */
+export function rawResult(response: ApiResponse | undefined): ProcessResult | undefined {
+  if (response?.status === 200) return { code: 0, stdout: response.body, stderr: "" };
+  const { reason, message = "" } = statusOf(response);
+  if (reason !== "NotFound" && reason !== "Forbidden") return undefined;
+  return { code: 1, stdout: "", stderr: `Error from server (${reason}): ${message}` };
+}
+
+/**
+ * What `kubectl get … -o json` prints, from requests that run side by side.
+ *
+ * @param args the arguments after `get`
+ * @returns undefined for any other form of the command, and after any error
+ */
+export async function proxiedGet(api: Api, args: readonly string[], input = ""): Promise<ProcessResult | undefined> {
+  const parsed = attempt(() => parseArgs({ args: [...args], options, allowPositionals: true }));
+  if (parsed?.values.output !== "json" || parsed.positionals.length > 2) return undefined;
+  const { values, positionals } = parsed;
+  const [types = "", name] = positionals;
+  const shown = (object: ApiObject): object =>
+    values["show-managed-fields"] === true
+      ? object
+      : { ...object, metadata: withoutKeys(object.metadata, "managedFields") };
+  const listOf = async (found: readonly Promise<ApiObject[]>[]): Promise<ProcessResult> =>
+    printed({ apiVersion: "v1", kind: "List", items: (await Promise.all(found)).flat().map(shown) });
+  const mayBeMissing = values["ignore-not-found"] === true;
+  try {
+    if (values.filename === "-" && values.namespace === undefined)
+      return await listOf(
+        (parseJson(input, "kubectl's input") as ApiList).items.map(async ({ apiVersion, kind, metadata }) => {
+          const resource = await findResource(api, [apiVersion], (each) => each.kind === kind);
+          return readObject(api, pathOf(resource, metadata.namespace), metadata.name, mayBeMissing);
+        }),
+      );
+    if (name !== undefined) {
+      const path = pathOf(await resourceNamed(api, types), values.namespace);
+      const [object] = await readObject(api, path, name, mayBeMissing);
+      return printed(object && shown(object));
+    }
+    const { selector: labelSelector = "", "field-selector": fieldSelector = "" } = values;
+    const query = new URLSearchParams({ labelSelector, fieldSelector, limit: pageSize }).toString();
+    return await listOf(
+      types.split(",").map(async (type) => {
+        const resource = await resourceNamed(api, type);
+        const path = pathOf(resource, values.namespace, values["all-namespaces"]);
+        const { metadata, items } = bodyOf(await api.read(`${path}?${query}`)) as ApiList;
+        if (metadata?.continue) throw new NeedsKubectl();
+        return items.map((item) => ({ ...item, apiVersion: resource.apiVersion, kind: resource.kind }));
+      }),
+    );
+  } catch (error) {
+    if (error instanceof NeedsKubectl) return undefined;
+    throw error;
+  }
+}
+
+/** kubectl sorts the keys, unlike the API server, and stored hashes of live objects depend on their order. */
+function printed(document: object | undefined): ProcessResult {
+  const sorted = (_: string, value: unknown): unknown =>
+    isMapping(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value;
+  return { code: 0, stdout: document === undefined ? "" : JSON.stringify(document, sorted), stderr: "" };
+}
+
+async function readObject(api: Api, path: string, name: string, mayBeMissing: boolean): Promise<ApiObject[]> {
+  const response = await api.read(`${path}/${encodeURIComponent(name)}`);
+  const { reason, details } = statusOf(response);
+  // The 404 of a load balancer, or that for an unknown path, does not show that the object is missing.
+  return mayBeMissing && reason === "NotFound" && details?.name === name ? [] : [bodyOf(response) as ApiObject];
+}
+
+const apiPath = (apiVersion: string): string => `${apiVersion === "v1" ? "/api" : "/apis"}/${apiVersion}`;
+
+function pathOf({ apiVersion, name, namespaced }: Resource, namespace = "", isEverywhere = false): string {
+  if (!namespaced || isEverywhere) return `${apiPath(apiVersion)}/${name}`;
+  // The kubeconfig has the default namespace.
+  if (namespace === "") throw new NeedsKubectl();
+  return `${apiPath(apiVersion)}/namespaces/${encodeURIComponent(namespace)}/${name}`;
+}
+
+const resourceNamed = (api: Api, type: string): Promise<Resource> =>
+  findResource(api, builtInApis, ({ name, kind, shortNames = [] }) =>
+    [name, kind.toLowerCase(), ...shortNames].includes(type),
+  );
+
+async function findResource(
+  { read, discovery }: Api,
+  apiVersions: readonly string[],
+  matches: (resource: Resource) => boolean,
+): Promise<Resource> {
+  for (const apiVersion of apiVersions) {
+    const path = apiPath(apiVersion);
+    const listed = discovery.get(path) ?? read(path).then(bodyOf);
+    discovery.set(path, listed);
+    // The deployment may yet create this API.
+    listed.catch(() => discovery.delete(path));
+    const { resources = [] } = (await listed) as { readonly resources?: readonly Resource[] };
+    const found = resources.find((resource) => !resource.name.includes("/") && matches(resource));
+    if (found !== undefined) return { ...found, apiVersion };
+  }
+  throw new NeedsKubectl();
+}
+
+const jsonOf = ({ body }: ApiResponse): unknown => attempt(() => parseJson(body, "the API server's response"));
+
+function bodyOf(response: ApiResponse | undefined): unknown {
+  const body = response?.status === 200 ? jsonOf(response) : undefined;
+  if (!isMapping(body)) throw new NeedsKubectl();
+  return body;
+}
+
+function statusOf(response: ApiResponse | undefined): Status {
+  const body = response === undefined || response.status === 200 ? undefined : (jsonOf(response) as Status | undefined);
+  return body?.kind === "Status" ? body : {};
+}
