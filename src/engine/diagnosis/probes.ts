@@ -55,10 +55,12 @@ export async function unreadyCause(
     .filter(({ involvedObject }) => involvedObject.fieldPath?.endsWith(`{${name}}`) !== false)
     .map(({ message = "" }) => message)
     .filter((message) => !isRefused(message));
+  // The sidecar's 500 may be from before the port was open.
+  const isDoubtful = hasSidecar(pod) && failure?.includes("statuscode: 500") === true;
   // The kubelet drops a pod's events after the first 25, which a late listener has used up.
-  if (failure === undefined && listens === true && port !== undefined && probe?.httpGet !== undefined) {
+  if ((failure === undefined || isDoubtful) && listens === true && port !== undefined && probe?.httpGet !== undefined) {
     const code = await evidence.probeAnswer(pod, port, probe.httpGet);
-    if (code !== undefined && code >= 400) failure = `statuscode: ${code}`;
+    if (code !== undefined) failure = code >= 400 ? `statuscode: ${code}` : undefined;
   }
   // Many servers answer 503, or slowly, until they have started.
   if (failure !== undefined && (isSlow || !isStarting || /statuscode: 4|HTTP response to HTTPS/.test(failure))) {

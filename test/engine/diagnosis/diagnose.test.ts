@@ -508,6 +508,13 @@ describe("a pod in the mesh", () => {
     expect(await linesOf({ ...serving, log: accessLog("426 16") })).toBe("");
   });
 
+  test("is asked again after a 500, which its sidecar also answers until the port is open", async () => {
+    using answer = vi.spyOn(Evidence.prototype, "probeAnswer");
+    answer.mockResolvedValueOnce(200).mockResolvedValueOnce(500);
+    expect(await linesOf({ ...listening, events: [failed(500)] })).toBe("");
+    expect(await linesOf({ ...listening, events: [failed(500)] })).toContain("answers 500 at /health");
+  });
+
   test("is diagnosed by its own probes, not by those of its sidecar", async () => {
     const path = "/app-health/web/startupz";
     const probed = (original: Fields) => ({
