@@ -322,7 +322,7 @@ describe("the direct engine on a real API server", () => {
 
   test("down deletes everything, and a second one has nothing to do", async () => {
     await up(session([space(), definition(), thing(1), idle("one")]));
-    expect((await saying(down(session([])))).at(-1)).toBe("4 deleted, 0 kept; hosts keep their control plane");
+    expect((await saying(down(session([])))).at(-1)).toBe("4 deleted, 0 kept");
     expect(
       await client.get(
         [space(), definition()].map(({ apiVersion, kind, metadata }) => ({ apiVersion, kind, name: metadata.name })),

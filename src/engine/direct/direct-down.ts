@@ -3,7 +3,7 @@ import { findByLabel } from "../inventory/adopt.ts";
 import { deletions, recordInventory, removeAll } from "./apply.ts";
 import { findHome } from "../inventory/find-home.ts";
 import type { StackHome } from "../inventory/stack-home.ts";
-import { entriesOf, inventoryIdentity, readInventory, unionOf } from "../inventory/inventory.ts";
+import { entriesOf, inventoryIdentity, readInventory, unionOf, type InventoryEntry } from "../inventory/inventory.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
 import { lossesOfRemoval } from "../inventory/data-loss.ts";
 import { deletedOf, planRemovals, type Removal } from "../inventory/removals.ts";
@@ -12,6 +12,8 @@ import { removeSystemNamespace } from "../inventory/system-namespace.ts";
 import { getPermitted } from "../kubernetes/read-objects.ts";
 import { describe, identityOf, keyOf, type ObjectIdentity } from "../runtime/objects.ts";
 import { claimOf, type Evaluation, evaluate, openCluster, type Session } from "../session/session.ts";
+import { isControlPlaneStep } from "../hosts/host-step.ts";
+import { deleteKeptLines } from "../inventory/delete-kept.ts";
 
 /** Deletes every object of the stack, except for protected and retained ones, which are listed. Hosts keep their control plane. */
 export async function down(session: Session): Promise<void> {
@@ -34,7 +36,19 @@ export async function down(session: Session): Promise<void> {
     const removed = deletedOf(removals);
     await session.confirm(await lossesOfRemoval(kubectl, removed));
   }
-  await removeObjects(session, kubectl, home, removals);
+  const claims = await removeObjects(session, kubectl, home, removals);
+  const kept = removals.filter(({ keptBecause }) => keptBecause !== undefined).map(({ entry }) => entry);
+  const hosts = evaluation.resources.some(isControlPlaneStep) ? "; hosts keep their control plane" : "";
+  log(`${deletions(removals).length} deleted, ${kept.length + claims.length} kept${hosts}`);
+  for (const line of deleteKeptLines(evaluation.cluster, deletable(kept, claims))) log(line);
+}
+
+/** What the user can delete of the kept objects and claims. A namespace with an object of another stack must stay, with its other claims. */
+function deletable(kept: readonly InventoryEntry[], claims: readonly ObjectIdentity[]): ObjectIdentity[] {
+  const shared = new Set(kept.flatMap(({ keep, namespace }) => (keep === undefined && namespace) || []));
+  const own = kept.filter(({ keep, kind, name }) => keep !== undefined && !(kind === "Namespace" && shared.has(name)));
+  const used = new Set(own.map(({ namespace }) => namespace));
+  return [...own, ...claims.filter(({ namespace = "" }) => used.has(namespace) && !shared.has(namespace))];
 }
 
 async function findRemovals(
@@ -52,20 +66,23 @@ async function findRemovals(
   return { removals: await planRemovals(kubectl, home, entries, []), hasInventory: stored !== undefined };
 }
 
+/** @returns the claims that stay in the kept namespaces, but are no objects of the program */
 async function removeObjects(
   session: Session,
   kubectl: Kubectl,
   home: StackHome,
   removals: readonly Removal[],
-): Promise<void> {
+): Promise<ObjectIdentity[]> {
   const { log, timeoutSeconds } = session;
   const lease = await Lease.acquire(kubectl, home.name);
   const removed = deletions(removals);
   const kept = removals.filter(({ keptBecause }) => keptBecause !== undefined);
+  let claims: ObjectIdentity[];
   try {
     for (const { entry, keptBecause } of kept) log(`! ${describe(entry)} stays: ${keptBecause ?? ""}`);
     await removeAll(removed, { kubectl, timeoutSeconds, log });
-    for (const claim of await claimsLeft(kubectl, kept)) log(`! ${describe(claim)} stays: its namespace is kept`);
+    claims = await claimsLeft(kubectl, kept);
+    for (const claim of claims) log(`! ${describe(claim)} stays: its namespace is kept`);
     const ours = kept.filter(({ keptBecause }) => !keptBecause?.startsWith("its label")).map(({ entry }) => entry);
     if (ours.length > 0) await recordInventory(kubectl, home, ours, {});
     else await kubectl.remove([inventoryIdentity(home.name)], timeoutSeconds);
@@ -73,7 +90,7 @@ async function removeObjects(
     await lease.release();
   }
   await removeSystemNamespace(kubectl, timeoutSeconds);
-  log(`${removed.length} deleted, ${kept.length} kept; hosts keep their control plane`);
+  return claims;
 }
 
 /** Claims in the kept namespaces that are not objects of the program, as those of StatefulSets and operators. */

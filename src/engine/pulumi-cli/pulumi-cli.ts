@@ -37,6 +37,7 @@ import { targetFlags } from "./pulumi-targets.ts";
 import { excludedFlags, mislabelledJobs, staleObjects, stateEntries } from "./state-objects.ts";
 import { reportChecks, rolloutOf, supervise } from "./supervise.ts";
 import { usesClusterRegistry } from "../../plan/images/index.ts";
+import { deleteKeptLines } from "../inventory/delete-kept.ts";
 
 /** The Pulumi CLI on a stack that exists. */
 export interface Pulumi {
@@ -83,8 +84,9 @@ export async function openPulumi(options: PulumiSettings): Promise<Pulumi> {
       }
     },
     down: async () => {
-      await prepareDestroy(onStack, settings);
+      const lines = await prepareDestroy(onStack, settings);
       await show(onStack, ["destroy", "--yes", "--skip-preview", "--exclude-protected"]);
+      for (const line of lines) settings.log(line);
     },
     forget: async (steps, stale) => {
       const state = withUndoneSteps(await exportState(onStack), steps, stale);
@@ -236,7 +238,8 @@ async function readOutputs(onStack: OnStack, ...flags: string[]): Promise<Readon
 const withAccess = (exported: string, { writtenAccess }: PulumiSettings): object | undefined =>
   writtenAccess && withClusterAccess(exported, writtenAccess);
 
-async function prepareDestroy(onStack: OnStack, settings: PulumiSettings): Promise<void> {
+/** @returns the lines that say how to delete what is kept */
+async function prepareDestroy(onStack: OnStack, settings: PulumiSettings): Promise<string[]> {
   const { confirm, writtenAccess } = settings;
   const exported = await exportState(onStack, "--show-secrets");
   const state = readPulumiState(exported);
@@ -248,6 +251,9 @@ async function prepareDestroy(onStack: OnStack, settings: PulumiSettings): Promi
     await confirm(await lossesOfRemoval(await openCluster(await settings.session(), access), removed));
   const updated = isSame ? withAccess(exported, settings) : undefined;
   if (updated !== undefined) await importState(onStack, updated, settings);
+  const kept = stateEntries(exported).filter(({ keep }) => keep !== undefined);
+  // The state can have the content of a kubeconfig, which must not be printed.
+  return isSame && access !== undefined ? deleteKeptLines(access, kept) : [];
 }
 
 async function reportImages(images: readonly BuiltImage[], { workspace, pushed }: PulumiSettings): Promise<void> {
