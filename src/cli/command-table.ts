@@ -427,7 +427,7 @@ export const commands: Readonly<Record<string, Command>> = {
     group: "clusters",
     summary:
       "remove, restart or replace hosts, change the endpoint, renew certificates, upgrade Kubernetes or recover etcd",
-    options: [...stack, "engine", "timeout", "show", "markdown"],
+    options: [...stack, "engine", "timeout", "show", "markdown", "verbose"],
     meanings: {
       yes: { help: "confirm a lost failure tolerance, deleted claims and permanent data loss without a prompt" },
     },

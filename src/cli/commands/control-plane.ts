@@ -13,6 +13,7 @@ import { restart } from "../control-plane/restart.ts";
 import { createRun } from "../run.ts";
 import { fillLocalRegistry } from "../steps.ts";
 import { upgrade } from "../control-plane/upgrade.ts";
+import { showProgress } from "../progress/show-progress.ts";
 
 const operations = {
   endpoint: changeEndpoint,
@@ -27,6 +28,7 @@ const operations = {
 /** Host operations that `up` must not perform automatically. Each prints its steps first; `--show` stops there. */
 export async function controlPlane(argv: string[]): Promise<number> {
   const { subcommand, words, options } = readWords("control-plane", argv);
+  using _progress = showProgress(options);
   const operation = operations[subcommand as keyof typeof operations];
   await operation(operationContext(createRun(options, printLine, printLine)), words);
   return 0;

@@ -10,6 +10,7 @@ import { type Registration, unknown, hasUnknown } from "../runtime/registration.
 import { type HostAddress, HostUnreachable, type Ssh } from "./ssh.ts";
 import { reportTask, verboseOnly } from "../../system/progress.ts";
 import { kubeconfigStep } from "../../plan/control-plane/steps/index.ts";
+import { count } from "../../plan/util/index.ts";
 
 export interface HostStepSettings {
   readonly workspace: Workspace;
@@ -70,6 +71,13 @@ export class HostStepProvider {
   skip(resource: Registration, kubeconfig: string): Outcome {
     const stdout = resource.name === `control-plane-${kubeconfigStep}` ? readFileSync(kubeconfig, "utf8") : "";
     return this.#outcome(resource, hostOf(resource), "same", stdout);
+  }
+
+  /** Ends the line of progress of each host that has run steps. */
+  finishTasks(): void {
+    const run = this.results.filter(({ action }) => action !== "same");
+    for (const [host, all] of Map.groupBy(run, (step) => step.host))
+      reportTask({ name: `host ${host}`, state: "done", text: count(all.length, "step") });
   }
 
   #outcome(resource: Registration, host: string, action: HostStepResult["action"], stdout: string): Outcome {

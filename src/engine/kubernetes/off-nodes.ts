@@ -5,7 +5,7 @@ import { nodeVolumes } from "./local-volumes.ts";
 import { getPermitted, type KubectlCaller } from "./read-objects.ts";
 import { observed } from "./readiness.ts";
 import { selects } from "./workload-pods.ts";
-import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
+import type { KubeObject } from "../runtime/objects.ts";
 
 /** Finds the workloads that lack only pods of nodes that are off, for which a deployment would wait in vain. Names each of them once. */
 export class OffNodes {
@@ -53,15 +53,19 @@ export class OffNodes {
       const others = own.filter((pod) => !missing.includes(pod));
       return missing.length > 0 && observed(object) && isOtherwiseReady(object, missing, others);
     });
-    for (const object of stranded)
-      this.#report(object, `lacks pods while ${list(off)} ${off.length === 1 ? "is" : "are"} off`);
+    this.#report(stranded, off);
     return stranded;
   }
 
-  #report(object: KubeObject, reason: string): void {
-    const name = describe(identityOf(object));
-    if (!this.#named.has(name)) this.#log(`warning: ${name} ${reason}, and is not waited for`);
-    this.#named.add(name);
+  #report(stranded: readonly KubeObject[], off: readonly string[]): void {
+    const names = stranded
+      .map(({ metadata: { namespace, name } }) => (namespace === undefined ? name : `${namespace}/${name}`))
+      .filter((name) => !this.#named.has(name));
+    for (const name of names) this.#named.add(name);
+    if (names.length > 0)
+      this.#log(
+        `warning: not waited for, as pods are missing while ${list(off)} ${off.length === 1 ? "is" : "are"} off: ${list(names)}`,
+      );
   }
 }
 

@@ -21,4 +21,5 @@ export async function runHostSteps(session: Session): Promise<void> {
   };
   const ignore = (): void => undefined;
   await evaluateWith({ program, config: offline(config), log: ignore, skip: ignore }, providers, true);
+  steps.finishTasks();
 }

@@ -27,8 +27,6 @@ import { type ProgramRun, runProgram } from "../runtime/run-program.ts";
 import { Ssh } from "../hosts/ssh.ts";
 import { planWaves, type Wave } from "../runtime/waves.ts";
 import type { Rollout } from "../engine.ts";
-import { reportTask } from "../../system/progress.ts";
-import { count } from "../../plan/util/index.ts";
 import type { OffNodes } from "../kubernetes/off-nodes.ts";
 
 /** Binaries on this machine, looked up on first use. */
@@ -129,11 +127,7 @@ export async function evaluate(session: Session, purpose: "up" | "preview" | "do
     providers,
     preview,
   );
-  for (const [host, all] of Map.groupBy(
-    steps.results.filter(({ action }) => action !== "same"),
-    (step) => step.host,
-  ))
-    reportTask({ name: `host ${host}`, state: "done", text: count(all.length, "step") });
+  steps.finishTasks();
   const all = objectsOf(session, resources);
   const objects = session.isDev === true ? withShortGracePeriod(all, images.results) : all;
   return {

@@ -60,15 +60,17 @@ export function hairpinConnections(settings: HostPortSettings, connections: read
 /** Hosts that seem to have a public address which the stack file lacks. Unlike a host port, a Service does not answer there. */
 export function hostServiceWarnings({ ingress, controlPlane }: HostPortSettings): string[] {
   if (!hasHostService(ingress) || controlPlane.mode !== "kubeadm") return [];
-  return Object.entries(controlPlane.hosts)
+  const hosts = Object.entries(controlPlane.hosts)
     .filter(
       ([, host]) => isNode(host.role) && host.addresses === undefined && addressesOf(host).every(isPrivateAddress),
     )
-    .filter(([, host]) => host.sshAddress !== undefined || ingress.acme !== undefined)
-    .map(
-      ([name, host]) =>
-        `Traefik answers on ${name} only at ${list(addressesOf(host))}; set quorum:controlPlane.hosts.${name}.addresses to its public address, or to [] if it has none`,
-    );
+    .filter(([, host]) => host.sshAddress !== undefined || ingress.acme !== undefined);
+  const [first, second] = hosts;
+  if (first === undefined) return [];
+  const places = list(hosts.map(([name, host]) => `on ${name} only at ${list(addressesOf(host))}`));
+  return [
+    `Traefik answers ${places}; set quorum:controlPlane.hosts.${second === undefined ? first[0] : "NAME"}.addresses to the host's public address, or to [] if it has none`,
+  ];
 }
 
 export function hostPortProblems({

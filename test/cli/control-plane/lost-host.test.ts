@@ -162,7 +162,7 @@ test("with a host off, up and rollback deploy the app and name what is down, unl
   const { run, change, version } = await withoutFirstHost();
   change("deployment", "db", { status: { availableReplicas: 0 } });
   const { text } = await run("up --timeout 1", 0, { version: "2" });
-  expect(text).toMatch(/warning: host a is off;[^]*warning: \S+ Deployment apps\/db lacks pods while a is off/);
+  expect(text).toMatch(/warning: host a is off;[^]*warning: not waited for, .* while a is off: apps\/db/);
   expect(version()).toBe("2");
   await run("rollback --timeout 1", 0, { version: "2" });
   expect(version()).toBe("1");
