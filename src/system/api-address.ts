@@ -41,6 +41,13 @@ export const internalServerOf = (kubeconfig: string): string | undefined =>
 export const withServers = (kubeconfig: string, servers: readonly string[]): string =>
   `# API servers: ${servers.join(" ")}\n${kubeconfig.replace(serversComment, "")}`;
 
+/** A kubeconfig as it takes effect with the result of `answeringServerFlags`, to compare it with others. */
+export const withChosenServer = (kubeconfig: string, [, server]: readonly string[]): string =>
+  kubeconfig
+    .replace(serversComment, "")
+    .replace(serverLine, (line) => line.replace(/https:.*/, (own) => server ?? own))
+    .trim();
+
 async function probeName(name: string, port: number): Promise<string[]> {
   const found = await dns.lookup(name, { all: true, family: 4 }).catch(() => []);
   if (found.length < 2) return [];

@@ -8,7 +8,7 @@ import { fromHome } from "../config/home-path.ts";
 import { endOf, type ProcessResult, runProcess, refuseIfInterrupted } from "./process.ts";
 import { ReadProxy, sharedProxy } from "./read-proxy.ts";
 import { maskSecrets } from "./secret-values.ts";
-import { answeringServerFlags } from "./api-address.ts";
+import { answeringServerFlags, withChosenServer } from "./api-address.ts";
 import { proxiedGet, rawResult } from "./proxied-get.ts";
 
 /** Selects the cluster. One of the two is always set, so the current context is never used by accident. */
@@ -186,7 +186,7 @@ export class KubectlClient {
     const { kubeconfig, context } = this.#settings.access;
     return sharedProxy(() => {
       const text = kubeconfig && (attempt(() => readFileSync(fromHome(kubeconfig), "utf8")) ?? kubeconfig);
-      return JSON.stringify([text?.trim(), context, this.#serverFlags]);
+      return JSON.stringify([context, text && withChosenServer(text, this.#serverFlags)]);
     });
   }
 

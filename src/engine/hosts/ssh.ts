@@ -75,7 +75,7 @@ export class Ssh {
     }
     const { onStdout, onStderr, signal, isUnshared = false } = output;
     const { host, port, user, privateKey, hostKey, bastion } = address;
-    const login = JSON.stringify([host, port, user, privateKey, hostKey, bastion?.host]);
+    const login = JSON.stringify([host, port, user, privateKey, hostKey, bastion?.host, bastion?.hostKey]);
     const sharing = isUnshared ? [] : sharingOptions(login);
     const result = await runProcess("ssh", [...sharing, ...this.commandLine(address)], {
       input: script,

@@ -16,7 +16,11 @@ const run = (line: string, edition: number, files: Record<string, string> = {}) 
       "Pulumi.small.yaml": {
         edition,
         images: { registry: "registry.invalid" },
-        monitoring: { alertmanager: { unattended: true }, prometheus: { memoryMiB: 1024 } },
+        monitoring: {
+          alertmanager: { unattended: true },
+          prometheus: { memoryMiB: 1024 },
+          metricsServer: { enabled: false },
+        },
         controlPlane: {
           mode: "kubeadm",
           kubernetesVersion: "1.37.2",
@@ -64,4 +68,21 @@ test("plan takes the size of a node from the cluster, and only warns before edit
   expect(text).toMatch(/memory +\d+ MiB of 2872 MiB[^]*disk +\d+ GiB of 68 GiB/);
   expect(text).toMatch(tooSmall);
   expect(code).toBe(0);
+});
+
+test("with unchanged hosts, up refuses a stack that no longer fits before it changes an object", async () => {
+  const [{ cluster, writes }] = await Promise.all([fakeKubectl(), fakeSsh()]);
+  expect(await run("up --timeout 5", 4)).toMatchObject({
+    code: 0,
+    text: expect.stringContaining("is deployed") as string,
+  });
+  cluster.put({
+    apiVersion: "v1",
+    kind: "Node",
+    metadata: { name: "one" },
+    status: { capacity: { cpu: "2", memory: "4Gi" } },
+  });
+  writes.length = 0;
+  expect(await run("up", 4)).toMatchObject({ code: 1, text: expect.stringMatching(tooSmall) as string });
+  expect(writes).toEqual([]);
 });

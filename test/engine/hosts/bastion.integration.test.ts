@@ -58,3 +58,22 @@ client[Symbol.dispose]();`;
     expect.stringContaining("its host key is not the hostKey"),
   ]);
 });
+
+it.skipIf(!hasNamespaces || isMissing(sshd))("checks share one login, which ends with the deployment", () => {
+  const code = `import { readFileSync } from "node:fs";
+import { Ssh } from ${JSON.stringify(ssh)};
+import { shareLogins } from ${JSON.stringify(join(ssh, "../shared-logins.ts"))};
+Object.assign(process.env, { HOME: "/media", TMPDIR: "/media" });
+const bastion = { host: "10.9.9.2", port: 22, user: "root" };
+const address = { host: "10.9.9.1", port: 22, user: "root", privateKey: readFileSync("/media/key", "utf8"), bastion };
+const connection = async (output) => {
+  using client = new Ssh({ root: "/media", stateDir: "/media/state" });
+  return (await client.run(address, "echo marker; echo $SSH_CONNECTION", "marker", output)).stdout;
+};
+const logins = shareLogins();
+const first = await connection();
+const later = await Promise.all([connection(), connection(), connection({ isUnshared: true })]);
+await logins[Symbol.asyncDispose]();
+console.log([...later, await connection()].map((each) => each === first).join());`;
+  expect(isolated(`${servers}\n${module(code)}`)).toBe("true,true,false,false");
+});
