@@ -116,6 +116,9 @@ function withoutInherited(findings: readonly Finding[], { resources, facts }: Po
 
 export const isProduction = (stack: string): boolean => stack.startsWith("prod");
 
+/** Whether a stack has a name such as `dev` or `dev-anna`. */
+export const isDevelopment = (stack: string): boolean => /^dev(elop(ment)?)?(?![a-z])/i.test(stack);
+
 /** The enforcement level of a rule in a stack. */
 export function levelOf(
   rule: string,

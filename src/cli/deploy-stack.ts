@@ -15,6 +15,8 @@ import * as steps from "./steps.ts";
 import { skipUnchangedHosts } from "./control-plane/unchanged-hosts.ts";
 import { shareReads } from "../system/read-proxy.ts";
 import { shareLogins } from "../engine/hosts/shared-logins.ts";
+import { printOutputs } from "./print-outputs.ts";
+import { countKnownAdvice, omitKnownAdvice } from "./releases/known-advice.ts";
 
 /** Where a deployment gets its services, jobs and images. Hosts and all other sections always come from the stack file. */
 export type AppSource =
@@ -35,6 +37,8 @@ export interface DeployHooks extends Pick<UpOptions, "applied" | "ready" | "expe
   readonly fillsRegistry?: boolean;
   /** Whether the command has listed how the hosts differ from their plan. @default false */
   readonly listsHosts?: boolean;
+  /** Whether the URLs of the platform are printed even if nothing has changed. @default false */
+  readonly listsAllUrls?: boolean;
   /** Whether the command has worked on the hosts, which must then run their steps even if none has changed. @default false */
   readonly needsHosts?: boolean;
   /** Opens the engine of `dev`, which replaces the stack's own, and records no release. */
@@ -53,6 +57,7 @@ export async function deployStack(run: Run, app: AppSource, hooks: DeployHooks =
     isStage,
     fillsRegistry,
     listsHosts,
+    listsAllUrls,
     needsHosts,
     openDevEngine,
     pulumiUp,
@@ -73,6 +78,7 @@ export async function deployStack(run: Run, app: AppSource, hooks: DeployHooks =
     isCommand && fillsRegistry !== true && steps.fillLocalRegistry,
     isCommand && steps.ensureOwner,
     isCommand && !isDev && steps.printEngine,
+    isCommand && omitKnownAdvice,
     isCommand && ((current: Run) => steps.checkHandover(current, isDev)),
     isCommand && (app.from === "checkout" || app.from === "images") && ((current: Run) => chooseSecrets(current)),
     // Images that already run need no signature, and their registry may have been on the host that is lost.
@@ -85,7 +91,8 @@ export async function deployStack(run: Run, app: AppSource, hooks: DeployHooks =
       ((current: Run) => checkCapacity(current, current.hosts === undefined ? "nodes" : "ssh")),
     isCommand && app.from === "checkout" && steps.buildBeforeHosts,
     beforeApply ?? false,
-    (current: Run) => steps.apply(current, upOptions, { openDevEngine, pulumiUp }),
+    (current: Run) =>
+      steps.apply(current, upOptions, { openDevEngine, pulumiUp }).finally(() => isLast && countKnownAdvice(current)),
     afterApply ?? false,
     isLast && app.from === "checkout" && steps.deleteOldImages,
     steps.printRemainingDifferences,
@@ -94,7 +101,7 @@ export async function deployStack(run: Run, app: AppSource, hooks: DeployHooks =
     isLast && steps.verifyBackups,
     isLast && steps.verifyCertificates,
     isLast && !isDev && warnOfQuietFaults,
-    isLast && isCommand && steps.printOutputs,
+    isLast && isCommand && ((current: Run) => printOutputs(current, listsAllUrls)),
   ]);
 }
 

@@ -11,6 +11,7 @@ import { attempt, type Problem } from "../plan/util/index.ts";
 import { refuseAmbiguous, refuseOtherSelection } from "./options/choose-stack.ts";
 import type { StackEngine } from "./open-engine.ts";
 import type { Checkout, Release } from "./releases/release.ts";
+import type { Advice } from "./releases/known-advice.ts";
 import type { StoreChanges } from "./secrets/save-secrets.ts";
 import type { Session } from "../engine/session/session.ts";
 import type { OffNodes } from "../engine/kubernetes/off-nodes.ts";
@@ -23,6 +24,8 @@ export interface Run {
   readonly log: Log;
   /** Set by `printEngine`. */
   readonly engine?: StackEngine;
+  /** Set by `omitKnownAdvice`, and filled by the log. */
+  readonly advice?: Advice;
   /** Set by `checkHosts`, unless the stack uses an existing cluster. */
   readonly hosts?: HostCheck;
   /** Set by `skipUnchangedHosts`, if it has tried to log in to each host. */

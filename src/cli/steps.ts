@@ -21,13 +21,12 @@ import { holdOrders } from "./hold-orders.ts";
 import { openStackCluster } from "./open-cluster.ts";
 import { engineOf, ignoreOutage, lacksKubeconfig, openEngine } from "./open-engine.ts";
 import { dataLossPrompt } from "./options/data-loss-prompt.ts";
-import { outputLines } from "./output.ts";
 import { recordRelease } from "./releases/record-release.ts";
 import type { Run } from "./run.ts";
 import { savingSecrets } from "./secrets/save-secrets.ts";
 import { exporterImages } from "../plan/catalog/index.ts";
-import { list, refuse, withoutKeys } from "../plan/util/index.ts";
-import { isConcise, isTerminal } from "../system/progress.ts";
+import { list, refuse } from "../plan/util/index.ts";
+import { verboseOnly } from "../system/progress.ts";
 import { recordHostSteps } from "./control-plane/unchanged-hosts.ts";
 import { usesClusterRegistry } from "../plan/images/index.ts";
 
@@ -47,7 +46,7 @@ export async function fillLocalRegistry({ options, stack, log }: Run): Promise<v
   const { ensureImages } = await import("../local/local-images.ts");
   const flags = Object.entries({ stack: stack.name, "config-file": options.configFile, context: options.context });
   const start = flags.flatMap(([name, value]) => (value === undefined ? [] : [`--${name} ${value}`])).join(" ");
-  const unavailable = await ensureImages(requiredImages({ ...config, exporters: undefined }), log).catch(
+  const unavailable = await ensureImages(requiredImages({ ...config, exporters: undefined }), verboseOnly(log)).catch(
     (error: unknown) => {
       if (!(error instanceof NotCompiledError)) throw error;
       throw new Error(
@@ -75,7 +74,8 @@ export function ensureOwner(run: Run): Run {
 /** Finds the stack's engine for the steps that follow. @throws if this machine cannot use it */
 export async function printEngine(run: Run): Promise<Run> {
   const engine = await engineOf(run);
-  for (const line of describeEngine(engine)) run.log(line);
+  const log = engine.engine === "direct" ? verboseOnly(run.log) : run.log;
+  for (const line of describeEngine(engine)) log(line);
   return { ...run, engine };
 }
 
@@ -162,13 +162,6 @@ export async function resolveUrls(run: Run): Promise<Run> {
   if (hasLocalHosts(run)) return run;
   const { kubectl } = await openStackCluster(stack);
   return { ...run, outputs: await withBalancedUrls(outputs, stack.config(), stack.name, kubectl, log) };
-}
-
-/** The URLs come last. A terminal gets no outputs that only scripts need. */
-export function printOutputs({ outputs = {}, log }: Run): void {
-  const { portForward = {}, urls = {}, ...others } = outputs;
-  const shown = isTerminal() ? withoutKeys(others, "controlPlane", "image") : others;
-  for (const line of outputLines({ ...shown, portForward, urls })) log(line);
 }
 
 /** Says how to reach the services that have no address in a cluster that quorum does not manage. */

@@ -48,7 +48,7 @@ import { schemaProblems, unknownKey } from "./schema-problems.ts";
 import { explainEncrypted, isEncryptedProblem, mayBeSecret, withoutSecret } from "./secret-problems.ts";
 import { type Images, type PolicyConfig, type SectionName, sections, type Security } from "./schema/sections.ts";
 import { givenKeys, namesIn, type Raw } from "./values.ts";
-import { rawConfigWarnings } from "./warnings.ts";
+import { ignoredBackups, rawConfigWarnings } from "./warnings.ts";
 import { withClusterRegistry } from "./cluster-registry.ts";
 import { type MeasuredRequests, measuredRequests } from "../plan/capacity/index.ts";
 
@@ -85,6 +85,8 @@ export interface Config extends Omit<Sections, "requestedParts" | "scrapeJobs"> 
   readonly skipped: readonly Skipped[];
   /** Settings that are valid, but probably unintended. */
   readonly warnings: readonly string[];
+  /** The warnings that are about stored data, which every deployment repeats. */
+  readonly dataWarnings?: readonly string[];
   /** Secrets that the stack file has in plain text. */
   readonly plainSecrets: readonly Problem[];
 }
@@ -153,6 +155,7 @@ export function parseConfig(given: Raw, options: ParseOptions = {}): Config {
     ...(raw["ephemeral"] === true && { ephemeral: true }),
     withoutBackup: withoutBackup(raw),
     warnings: [...warnings, ...rawConfigWarnings(raw), ...databaseWarnings(known), ...plainClientWarnings(known)],
+    dataWarnings: [...ignoredBackups(raw), ...databaseWarnings(known)],
     plainSecrets: plainSecrets({ raw, secretSections, encrypted: options.encrypted }),
   };
 }

@@ -29,3 +29,12 @@ export function asPartial<Stack extends { readonly values: Readonly<Record<strin
 }
 
 export const isPartial = (values: Readonly<Record<string, string>>): boolean => partialKey in values;
+
+const aheadKey = "quorum-run:ahead";
+
+/** A stack's configuration for the preview with which an `up` begins. */
+export function asLookahead<Stack extends { readonly values: Readonly<Record<string, string>> }>(stack: Stack): Stack {
+  return { ...stack, values: { ...stack.values, [aheadKey]: "true" } };
+}
+
+export const isLookahead = (values: Readonly<Record<string, string>>): boolean => aheadKey in values;

@@ -4,11 +4,14 @@ import type { Raw } from "./values.ts";
 
 /** Warnings that depend on how the stack file is written, before defaults are filled in. */
 export function rawConfigWarnings(raw: Raw): string[] {
+  return [...ofWorkloads(raw, resourceWarnings), ...ignoredBackups(raw)];
+}
+
+export const ignoredBackups = (raw: Raw): string[] => ofWorkloads(raw, ignoredBackupWarnings);
+
+function ofWorkloads(raw: Raw, warningsOf: (key: string, workload: unknown) => string[]): string[] {
   return ["services", "jobs"].flatMap((section) =>
-    Object.entries(mapOf(raw[section])).flatMap(([name, item]) => [
-      ...resourceWarnings(`quorum:${section}.${name}`, item),
-      ...ignoredBackupWarnings(`quorum:${section}.${name}`, item),
-    ]),
+    Object.entries(mapOf(raw[section])).flatMap(([name, item]) => warningsOf(`quorum:${section}.${name}`, item)),
   );
 }
 

@@ -18,7 +18,7 @@ import { localCatalog } from "./local-kubernetes.ts";
 import { hideUnpublished } from "./published-tools.ts";
 import { binaryPath, ensurePart, partKey, type ToolchainPartName, partNotNeeded } from "./toolchain/index.ts";
 import { registryPort, storeIndex } from "./local-registry.ts";
-import { reportTask, verboseOnly } from "../system/progress.ts";
+import { reportTask, verboseOnly, dropTask } from "../system/progress.ts";
 
 const mirror = `localhost:${registryPort}`;
 /** The registry's IPv4 address, which works regardless of how localhost resolves. */
@@ -155,7 +155,7 @@ export async function ensureImages(
   const unavailable = new Set<string>();
   const here = new LocalImageSources();
   const task = { id: `images ${names.join()}`, name: "cluster images" };
-  let seen = 0;
+  let [seen, added] = [0, 0];
   await twoAtATime(oneOfEachPart(names, catalog), async (name) => {
     const position = ++seen;
     const { entry, repository, tag, key, exists } = await lookUp(name, catalog);
@@ -176,9 +176,11 @@ export async function ensureImages(
       how = `built by its local recipe${recipeTag === tag ? "" : `, which has ${recipeTag},`}`;
       await buildByRecipe(entry.recipe, new Repository(registry, repository), [...new Set([tag, recipeTag, key])], log);
     } else partsOf([name], catalog).forEach(partNotNeeded);
+    added++;
     verboseOnly(log)(`  image ${repository}:${tag} ${how} in ${Math.round((Date.now() - started) / 1000)} s`);
   });
-  reportTask({ ...task, state: "done", text: `${names.length - unavailable.size} in the local registry` });
+  if (added === 0) dropTask(task.id);
+  else reportTask({ ...task, state: "done", text: `${names.length - unavailable.size} in the local registry` });
   return names.filter((name) => unavailable.has(name));
 }
 

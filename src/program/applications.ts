@@ -1,4 +1,4 @@
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { Jobs } from "../../components/jobs/jobs.ts";
 import { defaultsOf } from "../config/schema/editions.ts";
 import { job, namespaceRoleOf, type SecuredPods, service as serviceParty } from "../plan/calls/index.ts";
@@ -29,6 +29,7 @@ import type { StackContext } from "./context.ts";
 import { acceptsMetrics } from "./monitoring/traces.ts";
 import type { Platform } from "./platform.ts";
 import { ingressSplit, trafficArgs } from "./service-traffic.ts";
+import { isLookahead } from "../config/runner.ts";
 
 type Service = StackContext["config"]["services"][string];
 
@@ -97,7 +98,7 @@ function createJobs(
       retainVolumes: config.storage.retain,
       priorityClassName: config.platform === "owned" ? priorityClassName("batch") : undefined,
       // A comment on a pull request only changes if the plan does.
-      showsRuns: !isCi(),
+      showsRuns: !isCi() && !isLookahead(pulumi.runtime.allConfig()),
       keepsStoppedPods: defaultsOf(config.edition).keepsStoppedPods,
     },
     { provider },

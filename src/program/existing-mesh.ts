@@ -19,6 +19,7 @@ import { readAll, readKinds, readObject, withCluster } from "./cluster/cluster-r
 import type { StackContext } from "./context.ts";
 import { istiodSettings } from "./cluster/read-istio.ts";
 import { awaitedCluster } from "./known-value.ts";
+import { advise } from "./advise.ts";
 
 /**
  * Checks that an existing mesh has what the stack needs: the kinds, a sidecar injection webhook, a proxy image that its pods are allowed to
@@ -31,7 +32,7 @@ export async function checkExistingMesh({ config, access }: StackContext): Promi
   if (pulumi.runtime.isDryRun() || needed.length === 0) return;
   const cluster = await awaitedCluster(access);
   const found = await withCluster(cluster, (kubectl) => findMesh(kubectl, config));
-  for (const warning of existingMeshWarnings(config, found, dumpsInMesh(config))) void pulumi.log.warn(warning);
+  advise(existingMeshWarnings(config, found, dumpsInMesh(config)));
   const problems = existingMeshProblems(config, found);
   if (problems.length > 0) throw new InputError("the cluster's mesh", problems);
 }

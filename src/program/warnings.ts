@@ -15,15 +15,22 @@ import { hostServiceWarnings, ignoredAnnotationWarnings, ingressHints } from "..
 import { missingAddonWarnings } from "../config/missing-addons.ts";
 import { runnerOf } from "../config/runner.ts";
 import type { StackConfig } from "./load-config.ts";
+import { asAdvice } from "../system/advice.ts";
+import { advise, adviseForProduction } from "./advise.ts";
+import { planControlPlane } from "../plan/control-plane/index.ts";
 
 /** Logs the settings that are valid, but probably unintended. */
 export function logWarnings(config: StackConfig): void {
   const proxies = reverseProxyFindings(config);
-  const warnings = [
-    ...config.warnings,
-    ...config.plainSecrets.map(formatProblem),
-    ...[alertSilence(config), backupSilence(config)].filter((item) => item !== undefined).map(formatProblem),
-    ...workloadWarnings(config),
+  const { dataWarnings = [], controlPlane } = config;
+  const dangers = [...config.plainSecrets, backupSilence(config) ?? []].flat().map(formatProblem);
+  for (const warning of [...dataWarnings, ...dangers]) void pulumi.log.warn(warning);
+  const silence = alertSilence(config);
+  adviseForProduction([...(silence === undefined ? [] : [formatProblem(silence)]), ...workloadWarnings(config)]);
+  if (controlPlane.mode === "kubeadm" && !controlPlane.local)
+    adviseForProduction(planControlPlane(controlPlane).warnings);
+  advise([
+    ...config.warnings.filter((warning) => !dataWarnings.includes(warning)),
     ...uncalledServiceWarnings(config),
     ...ignoredReplicaWarnings(config),
     ...scheduleWarnings(config),
@@ -39,12 +46,11 @@ export function logWarnings(config: StackConfig): void {
     ...policyEnforcerWarnings(config.controlPlane),
     // The direct engine records host keys automatically.
     ...(runnerOf(pulumi.runtime.allConfig()) === "direct" ? [] : hostKeyWarnings(config.controlPlane)),
-  ];
-  for (const warning of warnings) void pulumi.log.warn(warning);
+  ]);
   const hints = [
     ...serviceHints(config.services, Object.keys(config.images.builds)),
     ...ingressHints(config),
     ...proxies.hints,
   ];
-  for (const hint of hints) void pulumi.log.info(hint);
+  for (const hint of hints) void pulumi.log.info(asAdvice(hint));
 }

@@ -70,6 +70,9 @@ export function reportTask(task: Task): void {
   }
 }
 
+/** Ends a task that has turned out to change nothing, without a line. */
+export const dropTask = (id: string): void => void running.delete(id);
+
 export const isTaskRunning = (id: string): boolean => running.has(id);
 
 /** Whether the output is about the app, and not about each object and step. */

@@ -45,8 +45,8 @@ const succeeds = (text: string) => ({ code: 0, text: expect.stringContaining(tex
 
 test("without a login, each delivery continues the last one, although Pulumi is installed", async () => {
   const { run, pulumiCalls } = await runners();
-  expect(await run("deliver staging")).toEqual(succeeds("engine: direct"));
-  expect(await run("preview --stack staging --images-from staging --expect-no-changes")).toEqual(
+  expect(await run("deliver staging")).toEqual(succeeds("release 1 is deployed"));
+  expect(await run("preview --stack staging --images-from staging --expect-no-changes --verbose")).toEqual(
     succeeds("engine: direct (the cluster has the stack's inventory)"),
   );
   // A login does not switch the engine either.

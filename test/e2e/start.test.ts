@@ -9,18 +9,20 @@ import { freePort } from "../support/free-port.ts";
 import { appUrl, eventually, kubectl, list, prometheusUrl, query, readStart, succeed } from "./support/quorum.ts";
 
 describe("npm start", () => {
-  test("succeeds, and prints all URLs", () => {
+  test("succeeds, and prints all URLs", async () => {
     const { started } = readStart();
     expect(started.code).toBe(0);
     expect(started.stdout).toContain(appUrl);
     expect(started.stdout).toContain(prometheusUrl);
-    expect(started.stdout).toMatch(/localhost:5000\/quorum\/app:dev@sha256:[0-9a-f]{64}/);
+    expect((await succeed(["output", "images.app"])).stdout).toMatch(
+      /localhost:5000\/quorum\/app:dev@sha256:[0-9a-f]{64}/,
+    );
   });
 
   test("every component with a URL responds there, or is skipped and listed", async () => {
     const { stdout } = readStart().started;
     const urls = [...stdout.matchAll(/^urls\.(\S+)\s+(\S+)$/gm)].map(([, name = "", url = ""]) => ({ name, url }));
-    const skipped = [...stdout.matchAll(/^skipped\.\d+\.name\s+(\S+)$/gm)].map(([, name]) => name);
+    const skipped = /^skipped: (.+);/m.exec(stdout)?.[1]?.split(/, | and /) ?? [];
     const answering: string[] = [];
     for (const { name, url } of urls) if ((await fetch(url)).ok) answering.push(name);
     const reached = ["app", "prometheus", "alertmanager", "grafana", "victoriaLogs", "zipkin", "headlamp"];

@@ -204,7 +204,7 @@ describe("services of every kind", () => {
         controlPlane: { mode: "existing", context: "kind-kind" },
         storage: { provisioner: "local-path" },
       };
-      const recording = await run("dev", preview, { ...runnableSections("dev"), services, jobs: {}, ...elsewhere });
+      const recording = await run("prod", preview, { ...runnableSections("dev"), services, jobs: {}, ...elsewhere });
       const warnings = warn.mock.calls.flat().join("\n");
       warn.mockRestore();
       const names = recording.names().map((name) => name.replace(/^.*::/, ""));

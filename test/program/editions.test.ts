@@ -28,7 +28,7 @@ function manifest(...objects: readonly object[]): string {
 
 /** The policy's report for a stack prod, whose rules are mandatory. */
 async function reportOf(sections: object) {
-  const { objects, warnings } = await previewShop(sections);
+  const { objects, warnings } = await previewShop(sections, "prod");
   const report = evaluatePolicies(parseConfig(shopSections(sections)), "prod", objects);
   return { objects, warnings, report, backups: report.violations.filter(({ rule }) => rule === "backups") };
 }

@@ -21,11 +21,11 @@ interface Shop {
 }
 
 /** What a preview of that stack creates and warns of. */
-export async function previewShop(sections: object): Promise<Shop> {
+export async function previewShop(sections: object, stack = "dev"): Promise<Shop> {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
   try {
-    const { resources } = await runProgram(shopSections(sections), { preview: true });
-    return { resources, objects: collectObjects(resources, "dev"), warnings: warn.mock.calls.flat().join("\n") };
+    const { resources } = await runProgram(shopSections(sections), { preview: true, stack });
+    return { resources, objects: collectObjects(resources, stack), warnings: warn.mock.calls.flat().join("\n") };
   } finally {
     warn.mockRestore();
   }

@@ -32,7 +32,9 @@ export async function start(argv: string[]): Promise<number> {
   // Tags are only pinned by the deployment.
   const isLocal = () => hasLocalHosts({ ...run, stack: run.stack.with({ allowsTags: true }) });
   if (isLocal()) run = await chooseCluster(run);
-  printNextSteps(isLocal() ? await startLocalCluster(run) : await deployStack(run, { from: "checkout" }));
+  printNextSteps(
+    isLocal() ? await startLocalCluster(run) : await deployStack(run, { from: "checkout" }, { listsAllUrls: true }),
+  );
   return 0;
 }
 
@@ -78,7 +80,7 @@ async function startLocalCluster(run: Run): Promise<Run> {
   const { unavailable } = await local.ensureLocal({ ...needs, images: awaited }, printLine);
   const applied = announceApps(config, options);
   const deploy = (hooks: DeployHooks) =>
-    deployStack(run, { from: "checkout" }, { applied, fillsRegistry: true, ...hooks });
+    deployStack(run, { from: "checkout" }, { applied, fillsRegistry: true, listsAllUrls: true, ...hooks });
   // Images that decide what the program skips, and those of the stack's own pages, must be available before it runs; pods can wait.
   const catalog = imageCatalog();
   const isEarly = (name: string) =>

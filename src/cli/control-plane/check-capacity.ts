@@ -17,6 +17,7 @@ import type { Run } from "../run.ts";
 import { describeHost } from "./describe-host.ts";
 import { addressOf } from "./run-operation.ts";
 import { areHostStepsRecorded } from "./unchanged-hosts.ts";
+import { asAdvice } from "../../system/advice.ts";
 
 /** Where the sizes of the hosts come from. Each source includes those before it. */
 type SizeSource = "file" | "nodes" | "ssh";
@@ -43,8 +44,11 @@ export async function checkCapacity(run: Run, source: SizeSource): Promise<Run> 
 
 /** Prints the warnings. @throws with the problems, from edition 4 on */
 export function reportCapacity({ stack, log }: Pick<Run, "stack" | "log">, capacity: Capacity | undefined): void {
-  const { problems = [], warnings = [] } = capacity ?? {};
-  for (const warning of warnings) log(`warning: ${warning}`);
+  const { problems = [], warnings = [], diskWarnings = [] } = capacity ?? {};
+  for (const warning of warnings) {
+    const line = `warning: ${warning}`;
+    log(diskWarnings.includes(warning) ? line : asAdvice(line));
+  }
   if (defaultsOf(stack.config().edition).fitsHosts) refuse(`the size of stack ${stack.name}`, problems);
   for (const problem of problems) log(`warning: ${formatProblem(problem)}`);
 }

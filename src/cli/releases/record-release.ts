@@ -138,6 +138,7 @@ function contentOf(
     app,
     appNamespace: isDeepStrictEqual(app, appOf(config)) ? undefined : namespaces.apps,
     images,
+    advice: run.advice === undefined ? running?.advice : [...run.advice.all].sort(),
     secrets: run.secretVersions ?? running?.secrets,
     checkout: restores === undefined ? (run.checkout ?? running?.checkout) : restores.checkout,
     promotedFrom: run.promotedFrom ?? (options.build === true ? undefined : withSameImages?.promotedFrom),

@@ -32,6 +32,8 @@ export interface Release {
   readonly promotedFrom?: string | undefined;
   /** The version of each stored secret, by its key. It discloses nothing of the value. */
   readonly secrets?: Readonly<Record<string, string>> | undefined;
+  /** The hashes of the advice that its latest deployment had. */
+  readonly advice?: readonly string[] | undefined;
   /** What it changed, compared with the deployed release before it; format 1 has none. */
   readonly changes?: readonly string[] | undefined;
   /** The merged configuration, with `{ secure: unset }` for all that may be a secret, as more people can read it than a Secret. */

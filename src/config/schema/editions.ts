@@ -68,6 +68,8 @@ export interface EditionDefaults {
   readonly surgesIngress: boolean;
   /** Whether `up` refuses a stack that does not fit its hosts, and dashboards, logs and traces have a lower priority than the app. */
   readonly fitsHosts: boolean;
+  /** Whether a deployment prints only the URLs of its outputs into a pipe, as it does on a terminal. */
+  readonly hasShortOutput: boolean;
 }
 
 const first: EditionDefaults = {
@@ -104,6 +106,7 @@ const first: EditionDefaults = {
   shutsDownGracefully: false,
   surgesIngress: false,
   fitsHosts: false,
+  hasShortOutput: false,
 };
 const second: EditionDefaults = {
   ...first,
@@ -146,6 +149,7 @@ const fourth: EditionDefaults = {
   shutsDownGracefully: true,
   surgesIngress: true,
   fitsHosts: true,
+  hasShortOutput: true,
 };
 
 /** An edition never changes once it is released: a new default needs a new edition. docs/upgrading.md lists them. */

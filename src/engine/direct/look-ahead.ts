@@ -14,6 +14,7 @@ import { countChanges, kubectlFieldsLines, nothingToChange } from "../planner/re
 import { claimOf, evaluate, type Evaluation, kubectlSettings, type Session } from "../session/session.ts";
 import { unchangedInventory, type UpResult } from "./direct-up.ts";
 import { pendingOf } from "../rollout/wait.ts";
+import { asLookahead } from "../../config/runner.ts";
 
 /** Results of the check that `up` can reuse. */
 export interface Seen {
@@ -51,7 +52,7 @@ interface Lookahead extends Seen {
 
 async function evaluateAhead(session: Session): Promise<Lookahead> {
   const ahead = await readAhead(session);
-  const evaluation = await evaluate(session, "preview");
+  const evaluation = await evaluate({ ...session, config: asLookahead(session.config) }, "preview");
   session.enforcePolicy?.(evaluation.objects, session.log);
   const { targets = [], confirm } = session;
   if (targets.length > 0) refuseSteps(evaluation);

@@ -1,6 +1,6 @@
 import { relative } from "node:path";
 import type { Config } from "../../config/parse.ts";
-import { checkPolicy, type PolicyReport, refusals } from "../../../policy/check-policy.ts";
+import { checkPolicy, type PolicyReport, refusals, isDevelopment } from "../../../policy/check-policy.ts";
 import { policyFacts } from "../../../policy/policy-facts.ts";
 import { policySummary, violationLine } from "../../../policy/format.ts";
 import { isFromManifest } from "../../../policy/read-object.ts";
@@ -10,12 +10,15 @@ import { renderObjects } from "./render-program.ts";
 import { ExitError } from "../../system/errors.ts";
 import { type Stack, workspace } from "../stack-file/load-stack.ts";
 import { programFile } from "../stack-file/entry-point.ts";
-import { verboseOnly } from "../../system/progress.ts";
+import { verboseOnly, isConcise } from "../../system/progress.ts";
+import { asAdvice } from "../../system/advice.ts";
 
 /** Exit code if a stack violates a mandatory rule: distinct from that of a failed command. */
 export const policyExitCode = 3;
 /** More lines of advice would drown out the command's own output. */
 const shownAdvice = 5;
+/** The rules whose violations endanger data. */
+const dataRules = ["backups", "protected-data"];
 
 /** Evaluates the policies for a program's objects. @throws if there are none, which is no reason to pass */
 export function evaluatePolicies(config: Config, stack: string, objects: readonly DesiredObject[]): PolicyReport {
@@ -51,10 +54,16 @@ export async function evaluateRender(stack: Stack, log: (line: string) => void):
  */
 export function enforce(report: PolicyReport, log: (line: string) => void): void {
   const refused = refusals(report);
-  const advisory = report.violations.filter(({ level }) => level === "advisory");
-  for (const item of advisory.slice(0, shownAdvice)) log(`advisory: ${violationLine(item)}`);
-  if (advisory.length > shownAdvice)
-    log(`advisory: ${advisory.length - shownAdvice} more; npx quorum policy --stack ${report.stack} lists them`);
+  // `policy` and `--verbose` show what a development stack would need in production.
+  const isQuiet = isConcise() && isDevelopment(report.stack);
+  const advisory = isQuiet ? [] : report.violations.filter(({ level }) => level === "advisory");
+  for (const item of advisory) if (dataRules.includes(item.rule)) log(`advisory: ${violationLine(item)}`);
+  const others = advisory.filter(({ rule }) => !dataRules.includes(rule));
+  for (const item of others.slice(0, shownAdvice)) log(asAdvice(`advisory: ${violationLine(item)}`));
+  if (others.length > shownAdvice)
+    log(
+      asAdvice(`advisory: ${others.length - shownAdvice} more; npx quorum policy --stack ${report.stack} lists them`),
+    );
   (refused.length === 0 ? verboseOnly(log) : log)(policySummary(report));
   if (refused.length === 0) return;
   const lines = refused.map((item) => `  ${violationLine(item)}`);

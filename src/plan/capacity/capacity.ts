@@ -20,6 +20,8 @@ export interface Capacity {
   /** Reasons why some pods can never be scheduled. */
   readonly problems: readonly Problem[];
   readonly warnings: readonly string[];
+  /** The warnings about disks that can fill up, which endangers data. */
+  readonly diskWarnings?: readonly string[] | undefined;
 }
 
 const units = {
@@ -61,14 +63,16 @@ export function compareCapacity(
     ({ tolerates, replicas }) => hosts.length === all.length || !tolerates || replicas === "each node",
   );
   const fix = optional.length === 0 ? resize : `${resize}, or set enabled: false for ${list(optional, "or")}`;
+  const disks = compareClaims(claims, hosts);
   const parts = [
     ...(["memoryMiB", "cpuMillis"] as const).map((resource) => compareRequests(bound, hosts, resource, fix)),
-    compareClaims(claims, hosts),
+    disks,
   ];
   return {
     rows: parts.flatMap(({ rows = [] }) => rows),
     problems: parts.flatMap(({ problems = [] }) => problems),
     warnings: parts.flatMap(({ warnings = [] }) => warnings),
+    diskWarnings: disks.warnings,
   };
 }
 

@@ -14,6 +14,7 @@ import type { StackContext } from "../context.ts";
 import { readCluster } from "./read-cluster.ts";
 import { monitoredNamespaces, type ReadApiPath } from "./scrape-targets.ts";
 import { recordFile } from "../../config/stack-paths.ts";
+import { asAdvice } from "../../system/advice.ts";
 
 /** Marks a policy that was planned with a cluster record: a plan without the record would block connections. */
 const recordedBy = "quorum.dev/cluster-record";
@@ -68,7 +69,9 @@ async function recordOfNewStack(stack: string, config: StackConfig): Promise<Clu
     if (live === undefined && !isCi())
       return (await readCluster(read, stack, monitoredNamespaces(config), { owner: config.owner, warn: logWarning }))
         .record;
-    void pulumi.log.info(`without a ${name} the plan depends on what the cluster answers; write it: ${inspect(stack)}`);
+    void pulumi.log.info(
+      asAdvice(`without a ${name} the plan depends on what the cluster answers; write it: ${inspect(stack)}`),
+    );
     return undefined;
   }).catch((error: unknown) => {
     if (error instanceof MissingRecord) throw error;
@@ -112,6 +115,8 @@ export async function compareRecord(
   );
   for (const { key, recorded, live: now } of differences)
     void pulumi.log.info(
-      `cluster.${stack}.yaml has ${key}: ${recorded}, but the cluster has ${now}; to update it: ${inspect(stack)}`,
+      asAdvice(
+        `cluster.${stack}.yaml has ${key}: ${recorded}, but the cluster has ${now}; to update it: ${inspect(stack)}`,
+      ),
     );
 }

@@ -1,4 +1,4 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { Alertmanager, type ReceiverArgs } from "../../../components/monitoring/alertmanager.ts";
 import { calledService, namespaceRoleOf } from "../../plan/calls/index.ts";
 import { callUrl } from "../../plan/jobs/index.ts";
@@ -9,6 +9,7 @@ import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
 import { partArgs } from "./part-args.ts";
 import { mapValues } from "../../plan/util/index.ts";
+import { adviseForProduction } from "../advise.ts";
 
 /** Creates Alertmanager with its receivers. */
 export function createAlerting(context: StackContext, platform: Platform): void {
@@ -16,7 +17,7 @@ export function createAlerting(context: StackContext, platform: Platform): void 
   const { alertmanager } = config.monitoring;
   const kind = stackKind(config);
   const warnings = [...alertmanagerWarnings(config.monitoring, kind), ...availabilityWarnings(config.monitoring, kind)];
-  for (const warning of warnings) void pulumi.log.warn(warning);
+  adviseForProduction(warnings);
   if (!alertmanager.enabled) return;
   const { deadMansSwitch } = alertmanager;
   new Alertmanager(

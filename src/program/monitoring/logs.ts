@@ -9,6 +9,7 @@ import { partTls } from "../../plan/catalog/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
 import { partArgs, priorityClassOfPart } from "./part-args.ts";
+import { isConcise } from "../../system/progress.ts";
 
 /** Logs of pods and nodes, and events of the cluster. */
 export function createLogs(context: StackContext, platform: Platform): void {
@@ -16,7 +17,7 @@ export function createLogs(context: StackContext, platform: Platform): void {
   const { loki, victoriaLogs, collector } = config.monitoring;
   const retainVolume = config.storage.retain;
   if (loki.enabled) {
-    void pulumi.log.info(logSizingText(logSizing(config), loki));
+    if (!isConcise()) void pulumi.log.info(logSizingText(logSizing(config), loki));
     for (const { key, text } of logSizingProblems(config)) void pulumi.log.warn(`${key} ${text}`);
     const args = { ...loki, ...partArgs("loki", context, platform), streams: streamsOf(config), retainVolume };
     new Loki("loki", args, { provider });

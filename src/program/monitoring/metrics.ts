@@ -35,6 +35,7 @@ import { stackWorkloads } from "../../plan/workloads/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
 import { partArgs } from "./part-args.ts";
+import { isConcise } from "../../system/progress.ts";
 
 /** Creates the metrics components. */
 export function createMetrics(context: StackContext, platform: Platform): void {
@@ -52,7 +53,7 @@ function createPrometheus(context: StackContext, platform: Platform): void {
   const size = sizing(config);
   const scraped = { ...withLayout(config), permissivePorts: permissivePorts(context.connections, config) };
   const jobs = withSampleLimits(scrapeJobs(scraped), prometheus.samplesPerTarget, size);
-  void pulumi.log.info(sizingText(size, prometheus));
+  if (!isConcise()) void pulumi.log.info(sizingText(size, prometheus));
   // The cluster may be larger than the stack file states, whose values have already been checked.
   for (const { key, text } of prometheusProblems(config)) void pulumi.log.warn(`${key} ${text}`);
   new Prometheus(
