@@ -81,7 +81,7 @@ function checkedRules(own: readonly string[], hasExporters: boolean): CheckedRul
   const ours = shippedRules().files.filter(({ file }) => hasExporters || !exporterFiles.includes(nameOf(file)));
   if (own.length === 0) return { files: ours, problems: [] };
   const read = readOwn(own, ours);
-  const files = [...ours, ...read.files];
+  const files = [...ours.map((file) => ({ ...file, isChecked: true })), ...read.files];
   return { files, problems: [...read.problems, ...ruleFileProblems(files)] };
 }
 

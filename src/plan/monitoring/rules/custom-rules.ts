@@ -30,6 +30,7 @@ export function changedRules(files: readonly RuleText[], changes: RuleChanges): 
   const names = [...changes.disabledRules, ...Object.keys(changes.customRules)];
   if (names.length === 0) return [...files];
   return files.map((file) => {
+    if (!names.some((name) => file.text.includes(name.replace(/\/.*/, "")))) return file;
     const { groups } = parseYaml(file.text, file.file) as RuleFile;
     if (!groups.some(({ rules }) => rules.some((rule) => names.some((name) => isIntended(name, rule))))) return file;
     const changed = groups.map((group) => ({

@@ -18,6 +18,8 @@ export interface RuleText {
   readonly text: string;
   /** Whether it is one of data/rules. */
   readonly shipped: boolean;
+  /** Whether its expressions and templates are known to be valid. @default false */
+  readonly isChecked?: boolean;
 }
 
 const kept = "which is reserved for this project; rename it";
@@ -159,7 +161,7 @@ function readRule(value: unknown, source: RuleText, location: string, problems: 
   const parsed = (kinds[0] === "record" ? recording : alert).safeParse(value);
   const at = `${location} (${String((value as Record<string, unknown>)[kinds[0] ?? ""])})`;
   if (!parsed.success) problems.push(...formProblems(parsed.error.issues, `${at},`, value));
-  problems.push(...contentProblems(value as Record<string, unknown>, at));
+  if (source.isChecked !== true) problems.push(...contentProblems(value as Record<string, unknown>, at));
   return parsed.data;
 }
 
