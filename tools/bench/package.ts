@@ -118,5 +118,5 @@ export async function compare(
   return comparedRows(what, results, ours, { remark: judged(`${multiple.toFixed(2)} ×`, multiple, aim) });
 }
 
-const judged = (text: string, value: number, aim: number) =>
+export const judged = (text: string, value: number, aim: number): string =>
   `${text}; aim ≤ ${aim}: ${value <= aim ? "met" : "missed"}`;

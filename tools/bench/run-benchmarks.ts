@@ -26,6 +26,7 @@ import { benchStart, type StartKind, startRows } from "./start.ts";
 import { benchStatus } from "./status.ts";
 import { formatReport, type Row } from "./table.ts";
 import { describeMachine, findCdk8s, findHelm, type FoundTool } from "./peer-tools.ts";
+import { benchEveryday } from "./everyday.ts";
 
 const log = (line: string) => console.error(line);
 
@@ -43,6 +44,7 @@ const withoutPeers: Readonly<Record<string, (options: Requested & BenchOptions) 
   start: ({ start }) => benchStart({ kind: start, log }),
   dev: benchDev,
   status: benchStatus,
+  everyday: benchEveryday,
   library: () => benchLibrary(log),
   package: benchPackage,
   import: benchImport,
@@ -50,7 +52,7 @@ const withoutPeers: Readonly<Record<string, (options: Requested & BenchOptions) 
 };
 
 const known = ["render", "delivery", ...Object.keys(withoutPeers)];
-const usage = `npm run bench -- [${known.join("|")}] [--rounds N] [--most 10|100|1000] [--cold|--published]`;
+const usage = `npm run bench -- [${known.join("|")}] [--rounds N] [--most 10|100|1000] [--cold|--published] [--base REVISION]`;
 
 interface Measured {
   readonly rows: readonly Row[];
@@ -78,15 +80,18 @@ interface Requested {
   /** Maximum number of services in a render or delivery. */
   readonly most: number | undefined;
   readonly start: StartKind;
+  readonly base: string | undefined;
 }
 
 function readArguments(argv: string[]): Requested & { readonly part: string | undefined } {
   const { words, options } = readWords("bench", argv, maintainerCommands.bench);
-  const { cold = false, published = false, rounds, most } = options;
+  const { cold = false, published = false, rounds, most, base } = options;
   const [part] = words;
   const start = cold ? "cold" : published ? "published" : "warm";
   if (start !== "warm" && part !== "start")
     throw new Error(`--${start} is given, but only bench start knows it; ${usage}`);
+  if (base !== undefined && part !== "everyday")
+    throw new Error(`--base is given, but only bench everyday knows it; ${usage}`);
   if (cold && published) throw new Error(`--cold and --published are given, but a start is one of the two; ${usage}`);
   if (rounds !== undefined && ["start", "control-plane", "nodes", "library"].includes(part ?? "")) {
     throw new Error(`--rounds is given, but bench ${part} has one round; ${usage}`);
@@ -99,7 +104,7 @@ function readArguments(argv: string[]): Requested & { readonly part: string | un
   if (most !== undefined && !["10", "100", "1000"].includes(most))
     throw new Error(`--most is "${most}", but it must be 10, 100 or 1000; ${usage}`);
   const number = (text: string | undefined) => (text === undefined ? undefined : Number(text));
-  return { part, rounds: number(rounds), most: number(most), start };
+  return { part, rounds: number(rounds), most: number(most), start, base };
 }
 
 async function measurePart(part: string | undefined, desired: Requested): Promise<Measured> {

@@ -1,0 +1,152 @@
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { ownerLabel } from "../../components/platform/stack-labels.ts";
+import { projectDefaults } from "../../src/config/project-defaults.ts";
+import { inventoryIdentity, readInventory } from "../../src/engine/inventory/inventory.ts";
+import { Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
+import type { KubeObject } from "../../src/engine/runtime/objects.ts";
+import { localCluster } from "../../src/import/stack/local-cluster.ts";
+import { toolPath } from "../../src/local/tools.ts";
+import { shellQuote, withoutKeys } from "../../src/plan/util/index.ts";
+import { readJsonFile } from "../../src/system/files.ts";
+import { run, tryRun } from "../../src/system/run.ts";
+import { smallApp, UserRepository, usersPath } from "../../test/support/user-repository.ts";
+import { root } from "./bench-paths.ts";
+import { type BenchOptions, type MeasuredCommand, measureInTurn, runCommand } from "./measure.ts";
+import { installed, judged } from "./package.ts";
+import type { Row } from "./table.ts";
+
+const app = "everyday";
+const port = 9631;
+/** The highest multiples of kubectl's time on the checkout's Node. */
+const aims = { read: 4, up: 1.5 };
+
+interface EverydayOptions extends BenchOptions {
+  /** The commit whose package is measured. @default the checkout, with its changes */
+  readonly base: string | undefined;
+}
+
+/** Measures the installed package on the stack that `init` writes for a small app, with the machine's Node and with the checkout's. */
+export async function benchEveryday({ rounds = 3, base, log }: EverydayOptions): Promise<Row[]> {
+  const cluster = await localCluster();
+  if (cluster?.kubeconfig === undefined) throw new Error("the local cluster does not run; npm start brings it up");
+  const [path, kubeconfig] = [await toolPath("kubectl"), join(root, cluster.kubeconfig)];
+  const kubectl = (...args: string[]): MeasuredCommand => ({ file: path, args: ["--kubeconfig", kubeconfig, ...args] });
+  const user = new UserRepository(app, smallApp("hello", port));
+  let owner: string | undefined;
+  try {
+    log(`building and installing the package of ${base ?? "the checkout"}`);
+    await install(user, base);
+    await user.shell("git init --quiet && npx --no quorum init");
+    owner = projectDefaults(join(user.directory, "Pulumi.yaml")).defaults["quorum:owner"];
+    await user.shell("git add --all && git commit --quiet --message init");
+    log("the first up");
+    await user.shell("npx --no quorum up");
+    const objects = await readObjects(new Kubectl({ path, access: { kubeconfig } }), owner ?? "");
+    const file = join(dirname(user.directory), "objects.json");
+    writeFileSync(file, JSON.stringify({ apiVersion: "v1", kind: "List", items: objects }));
+    const deployment = objects.find(({ kind, metadata }) => kind === "Deployment" && metadata.name === app);
+    const get = kubectl("get", "deploy,pods", "-n", deployment?.metadata.namespace ?? "");
+    // A real apply would take over the defaults that the API server has filled in.
+    const apply = kubectl(
+      "apply",
+      "--server-side",
+      "--dry-run=server",
+      "--force-conflicts",
+      "--field-manager=quorum",
+      "-f",
+      file,
+    );
+
+    // This also fills the compile cache, which Node 20 does not have.
+    const isSettled = async (): Promise<boolean> =>
+      (await runCommand(installed(user.directory, "up"))).stdout.includes("nothing to change");
+    if (!(await isSettled()) && !(await isSettled())) throw new Error("the third up still had changes");
+    const reads = ["status", "logs", "history"];
+    for (const command of [get, ...reads.map((name) => installed(user.directory, name))]) await runCommand(command);
+    log("status, logs and history");
+    const rows = await compare(user, reads, ["kubectl get deploy,pods", get], aims.read, rounds);
+    log("up without changes");
+    const peer = `kubectl apply of ${objects.length} objects, a dry run`;
+    return [...rows, ...(await compare(user, ["up"], [peer, apply], aims.up, rounds))];
+  } finally {
+    if (owner !== undefined) {
+      log("deleting the stack");
+      // The reset stops the project's own Docker daemon, on a machine without one.
+      for (const line of ["down --yes", "local reset"]) await user.tryShell(`npx --no quorum ${line}`);
+      await tryRun(path, kubectl("delete", "namespace", "-l", `${ownerLabel}=${owner}`, "--wait=false").args);
+    }
+    user.remove();
+  }
+}
+
+/** npm installs the dependencies while the package is built. */
+async function install(user: UserRepository, commit: string | undefined): Promise<void> {
+  const work = dirname(user.directory);
+  const source = commit === undefined ? root : join(work, "source");
+  if (commit !== undefined) {
+    mkdirSync(source);
+    await run("git", ["archive", `--output=${source}.tar`, "--end-of-options", commit], { cwd: root });
+    await run("tar", ["-xf", `${source}.tar`, "--no-same-permissions", "-C", source]);
+    symlinkSync(join(root, "node_modules"), join(source, "node_modules"));
+  }
+  const { peerDependencies } = readJsonFile<{ peerDependencies: object }>(join(source, "package.json")) ?? {};
+  user.write({ "package.json": JSON.stringify({ private: true, devDependencies: peerDependencies }) });
+  const build =
+    'import("./tools/package/build-package.ts").then((tool) => tool.buildPackage(...process.argv.slice(1)))';
+  await Promise.all([
+    run(process.execPath, ["--eval", build, source, join(work, "dist")], { cwd: source }),
+    user.shell("npm install"),
+  ]);
+  const archive = (await user.shell("cd .. && npm pack ./dist --silent")).trim();
+  await user.shell(`npm install -D ${shellQuote(join(work, archive))}`);
+}
+
+/** The objects of the stack's inventory, without their state. */
+async function readObjects(kubectl: Kubectl, owner: string): Promise<KubeObject[]> {
+  const stored = await kubectl.get(["dev", `dev--${owner}`].map((name) => inventoryIdentity(name)));
+  const inventory = stored.map((object) => readInventory(object)).find((each) => each.owner === owner);
+  if (inventory === undefined)
+    throw new Error("the stack has no inventory; run pulumi logout, so that the direct engine deploys it");
+  return (await kubectl.get(inventory.entries)).map((object) => {
+    const metadata = withoutKeys(
+      object.metadata,
+      "managedFields",
+      "resourceVersion",
+      "uid",
+      "generation",
+      "creationTimestamp",
+    );
+    return { ...withoutKeys(object, "status"), metadata } as KubeObject;
+  });
+}
+
+async function compare(
+  user: UserRepository,
+  names: readonly string[],
+  peer: readonly [string, MeasuredCommand],
+  aim: number,
+  rounds: number,
+): Promise<Row[]> {
+  const [version = "", file = ""] = (await user.shell("node --version && node --print process.execPath")).split("\n");
+  const nodes = new Map([
+    [version, file],
+    [process.version, process.execPath],
+  ]);
+  const commands = names.flatMap((name) =>
+    [...nodes].map(([each, node]): [string, MeasuredCommand] => [
+      `${name}, Node ${each}`,
+      { ...installed(user.directory, name), file: node, env: { PATH: usersPath() } },
+    ]),
+  );
+  const results = await measureInTurn(new Map([peer, ...commands]), rounds);
+  return [...results].map(([measurement, taken]): Row => {
+    const multiple = taken.seconds / (results.get(peer[0])?.seconds ?? NaN);
+    const text = measurement === peer[0] ? "" : `${multiple.toFixed(1)} × kubectl`;
+    return {
+      measurement,
+      ...taken,
+      remark: measurement.endsWith(process.version) ? judged(text, multiple, aim) : text,
+    };
+  });
+}
