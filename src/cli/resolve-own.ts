@@ -1,6 +1,8 @@
 import Module, { type ResolveFnOutput } from "node:module";
 
 /*
+ * Only a checkout has this module: the package is a bundle, which leaves it out.
+ *
  * A command has some 4,000 imports, and for each of them Node looks for symbolic links and for the nearest package.json: that is a sixth of
  * a small render's time. quorum's modules and zod's have no links among them and are all ES modules, so their URL says everything.
  */

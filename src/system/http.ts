@@ -1,4 +1,4 @@
-import http from "node:http";
+import type http from "node:http";
 import https from "node:https";
 import { isIP, type Socket } from "node:net";
 import { unescape } from "node:querystring";
@@ -102,7 +102,8 @@ function open(url: URL, options: https.RequestOptions): http.ClientRequest {
   const target = `${url.origin}${url.pathname}${url.search}`;
   return url.protocol === "https:"
     ? https.request(target, { ...options, ...identityOf(url), agent: false })
-    : http.request(target, { ...options, agent: false });
+    : // An import of this module also loads Node's WebSocket client.
+      process.getBuiltinModule("node:http").request(target, { ...options, agent: false });
 }
 
 /** What a server's certificate is checked against. */

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import ts from "typescript";
 import { list, parseJson } from "../../src/plan/util/index.ts";
 import { buildPage } from "./build-page.ts";
+import { bundle } from "./bundle.ts";
 import { compile } from "./compile.ts";
 import { writeReleasedModules } from "./released-modules.ts";
 import { buildVersion } from "./version.ts";
@@ -63,6 +64,7 @@ export async function buildPackage(root: string, out: string, options: BuildOpti
     options,
   );
   writeFileSync(join(out, "package.json"), `${JSON.stringify(manifest, null, 2)}\n`);
+  await bundle(root, out);
 }
 
 /** Packages that the compiled files import. */

@@ -55,6 +55,19 @@ it("imports no source file that it has only as a compiled one", () => {
   ).toEqual([]);
 });
 
+it("loads few files for status, and no other package", () => {
+  const loaded = new Set(["src/cli/main.js", "src/chunks/status.js"].map((file) => join(installed.library, file)));
+  const packages = new Set<string>();
+  for (const file of loaded)
+    for (const [, name = ""] of readFileSync(file, "utf8").matchAll(/^(?:import|export \{).*"(.+)";$/gm))
+      if (name.startsWith(".")) loaded.add(join(file, "..", name));
+      else if (!name.startsWith("node:")) packages.add(name);
+  expect([...packages]).toEqual([]);
+  expect(loaded.size).toBeLessThan(30);
+  // The schema and the planner are over 1 MB.
+  expect([...loaded].reduce((bytes, file) => bytes + statSync(file).size, 0)).toBeLessThan(1e6);
+});
+
 it("accepts the peer and example versions that are tested here", () => {
   const { peerDependencies, devDependencies } = readJson<Manifest>(root, "package.json");
   for (const [name, range] of Object.entries(peerDependencies)) expect(range).toBe(`^${devDependencies[name] ?? ""}`);
