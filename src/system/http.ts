@@ -1,12 +1,15 @@
 import type http from "node:http";
-import https from "node:https";
+import type https from "node:https";
 import { isIP, type Socket } from "node:net";
 import { unescape } from "node:querystring";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import tls from "node:tls";
+import type tls from "node:tls";
 import { hostOf, portOf, proxyFor, proxySetting } from "./proxy.ts";
 import { isUntrusted, trustedBy } from "./trusted-certificates.ts";
+
+/** An import of these modules would make every command load the root certificates and the WebSocket client. */
+const builtIn = process.getBuiltinModule.bind(process);
 
 export type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
@@ -86,7 +89,10 @@ async function send(url: URL, { method = "GET", headers, body, signal }: HttpReq
   const socket = proxy !== undefined && url.protocol === "https:" ? await tunnel(proxy, url, signal) : undefined;
   const sent =
     socket !== undefined
-      ? https.request(url, { ...options, createConnection: () => tls.connect({ socket, ...identityOf(url) }) })
+      ? builtIn("node:https").request(url, {
+          ...options,
+          createConnection: () => builtIn("node:tls").connect({ socket, ...identityOf(url) }),
+        })
       : proxy === undefined
         ? open(url, options)
         : open(proxy, { ...options, path: url.href, headers: { ...options.headers, ...credentialsOf(proxy) } });
@@ -101,9 +107,8 @@ async function send(url: URL, { method = "GET", headers, body, signal }: HttpReq
 function open(url: URL, options: https.RequestOptions): http.ClientRequest {
   const target = `${url.origin}${url.pathname}${url.search}`;
   return url.protocol === "https:"
-    ? https.request(target, { ...options, ...identityOf(url), agent: false })
-    : // An import of this module also loads Node's WebSocket client.
-      process.getBuiltinModule("node:http").request(target, { ...options, agent: false });
+    ? builtIn("node:https").request(target, { ...options, ...identityOf(url), agent: false })
+    : builtIn("node:http").request(target, { ...options, agent: false });
 }
 
 /** What a server's certificate is checked against. */

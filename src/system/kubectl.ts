@@ -1,11 +1,13 @@
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { createWriteStream, readFileSync } from "node:fs";
+import { delimiter } from "node:path";
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { withoutKubeconfig, attempt } from "../plan/util/index.ts";
 import { fromHome } from "../config/home-path.ts";
 import { endOf, type ProcessResult, runProcess, refuseIfInterrupted } from "./process.ts";
+import { logPath } from "./proxied-log.ts";
 import { ReadProxy, sharedProxy } from "./read-proxy.ts";
 import { maskSecrets } from "./secret-values.ts";
 import { answeringServerFlags, withChosenServer } from "./api-address.ts";
@@ -84,6 +86,18 @@ export class KubectlClient {
 
   constructor(settings: KubectlSettings) {
     this.#settings = settings;
+  }
+
+  /** While reads are shared, sends even the first one through the proxy, unless a login plugin may have to ask the user. */
+  async preferProxy(): Promise<void> {
+    const { kubeconfig } = this.#settings.access;
+    const files =
+      kubeconfig === undefined ? (process.env["KUBECONFIG"] || "~/.kube/config").split(delimiter) : [kubeconfig];
+    const texts = files.flatMap((file) => attempt(() => readFileSync(fromHome(file), "utf8")) ?? []);
+    if (texts.length === 0 || texts.some((text) => /\b(exec|auth-provider)["']?\s*:/.test(text))) return;
+    await this.#chooseServer();
+    const shared = this.#sharedProxy();
+    if (shared !== undefined) shared.isKept = true;
   }
 
   /** Runs any command and returns its output. @throws KubectlError */
@@ -171,11 +185,15 @@ export class KubectlClient {
     timeoutSeconds: number,
   ): Promise<ProcessResult | undefined> {
     // Ctrl-C in a terminal also ends the proxy.
-    if (verb !== "get" || evenIfInterrupted === true) return undefined;
+    if ((verb !== "get" && verb !== "logs") || evenIfInterrupted === true) return undefined;
     refuseIfInterrupted();
     const proxy = this.#sharedProxy() ?? this.#proxy;
     const kubectl = [this.#settings.path, ...this.#withCluster([])];
     const read = (path: string) => proxy.read(kubectl, path, timeoutSeconds);
+    if (verb === "logs") {
+      const log = proxy.isKept ? logPath(args) : undefined;
+      return log === undefined ? undefined : rawResult(await read(log));
+    }
     const [flag, path = ""] = args;
     if (flag === "--raw" && args.length === 2) return rawResult(await read(path));
     return proxy.isKept ? proxiedGet({ read, discovery: proxy.discovery }, args, input) : undefined;

@@ -72,6 +72,7 @@ export function runProcess(
       stdio: options.inherit ? ["inherit", options.inherit === true ? messageStream().fd : "pipe", "inherit"] : "pipe",
     });
     const stop = () => child.kill("SIGTERM");
+    if (options.signal?.aborted === true) stop();
     options.signal?.addEventListener("abort", stop, { once: true });
     if (options.evenIfInterrupted !== true) interruption.signal.addEventListener("abort", stop, { once: true });
     const stdout = collect(child.stdout, options.onStdout);

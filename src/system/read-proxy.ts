@@ -68,7 +68,7 @@ export class ReadProxy {
       return await request(running.agent, socketPath, path, Math.min(timeoutSeconds, maxSeconds));
     } catch {
       // A node or a pod that is silent says nothing about the connection.
-      if (running === this.#running && !path.includes("/proxy/")) this.stop();
+      if (running === this.#running && !/\/proxy\/|\/log\?/.test(path)) this.stop();
       return undefined;
     } finally {
       // A turn later, as a response often leads to the next read.

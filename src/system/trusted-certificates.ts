@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import tls from "node:tls";
+import type { SecureContext } from "node:tls";
 import { attempt } from "../plan/util/index.ts";
 
 /** The system's CAs on Debian, Red Hat, SUSE and Alpine. */
@@ -11,10 +11,10 @@ const bundles = [
   "/etc/ssl/cert.pem",
 ];
 
-const contexts = new Map<string, tls.SecureContext>();
+const contexts = new Map<string, SecureContext>();
 
 /** Trusts Node's CAs, the system's, npm's `cafile`, and those that Docker has for this host. */
-export function trustedBy(host: string): tls.SecureContext {
+export function trustedBy(host: string): SecureContext {
   const { NODE_EXTRA_CA_CERTS, SSL_CERT_FILE, npm_config_cafile } = process.env;
   const docker = join("/etc/docker/certs.d", host);
   const own = (attempt(() => readdirSync(docker)) ?? []).filter((name) => name.endsWith(".crt"));
@@ -24,7 +24,9 @@ export function trustedBy(host: string): tls.SecureContext {
   return context;
 }
 
-function createContext(files: readonly (string | undefined)[]): tls.SecureContext {
+function createContext(files: readonly (string | undefined)[]): SecureContext {
+  // An import would make every command load the root certificates.
+  const tls = process.getBuiltinModule("node:tls");
   const texts = files.flatMap((file = "") => attempt(() => readFileSync(file, "utf8")) ?? []);
   // The stores of macOS and Windows are no files; Node reads them from 22.15 on.
   const stored = attempt(() => tls.getCACertificates("system")) ?? [];

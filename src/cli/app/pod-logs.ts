@@ -38,6 +38,8 @@ interface Source {
 /** Each is a process here. */
 const maxStreams = 50;
 const readsAtATime = 8;
+/** A node that is up delivers this many lines in this time. */
+const shortLog = { lines: 1000, milliseconds: 10_000 };
 
 /** The logs of the containers of services and jobs. */
 export class PodLogs {
@@ -67,16 +69,22 @@ export class PodLogs {
       const { state, lastState, containerID } = source.status;
       if (state?.running === undefined) this.#complete.add(containerID);
       const hasPrevious = state?.waiting === undefined && lastState?.terminated !== undefined;
+      const isShort = this.#settings.warn !== undefined && tail !== -1 && tail <= shortLog.lines;
+      const call = isShort ? { signal: AbortSignal.timeout(shortLog.milliseconds) } : {};
       const runs = [...(hasPrevious ? [["--previous"]] : []), []].map((flags) =>
-        this.#settings.kubectl.call([...this.#args(source), `--tail=${tail}`, ...flags]).catch((error: unknown) => {
-          // The pod or its previous container has just been deleted.
-          if (error instanceof KubectlError && /NotFound|BadRequest/.test(error.message)) return "";
-          const { warn } = this.#settings;
-          if (warn === undefined || !(error instanceof NoResponseError || isNodeFailure(error))) throw error;
-          const { nodeName = "" } = specOf(source.pod);
-          if (flags.length === 0) warn(`the log of ${source.name} is missing, as no answer came from node ${nodeName}`);
-          return "";
-        }),
+        this.#settings.kubectl
+          .call([...this.#args(source), `--tail=${tail}`, ...flags], call)
+          .catch((error: unknown) => {
+            // The pod or its previous container has just been deleted.
+            if (error instanceof KubectlError && /NotFound|BadRequest/.test(error.message)) return "";
+            const { warn } = this.#settings;
+            const isSilent = call.signal?.aborted === true || error instanceof NoResponseError || isNodeFailure(error);
+            if (warn === undefined || !isSilent) throw error;
+            const { nodeName = "" } = specOf(source.pod);
+            if (flags.length === 0)
+              warn(`the log of ${source.name} is missing, as no answer came from node ${nodeName}`);
+            return "";
+          }),
       );
       const [parse, ...texts] = await Promise.all([this.#parserOf(source), ...runs]);
       return texts.flatMap((text) => text.split("\n")).flatMap((line) => parse(line) ?? []);

@@ -10,11 +10,13 @@ import { readReleases } from "../releases/release-store.ts";
 import { parseRelease, shortCommit } from "../releases/release.ts";
 import { findUnrecordedImages } from "../releases/running-release.ts";
 import { findRunningStack } from "../running/open-running.ts";
+import { shareReads } from "../../system/read-proxy.ts";
 
 /** `quorum history`: lists a stack's releases, the latest first. */
 export async function history(argv: string[]): Promise<number> {
   const options = readOptions("history", argv);
   const { stack } = options;
+  using _reads = shareReads();
   const { kubectl, id, outline, stored, latest } = await findRunningStack(options);
   const [tool, unrecorded] = await Promise.all([
     readDelivery(kubectl, stack, outline.appsNamespace),

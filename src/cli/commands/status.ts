@@ -11,6 +11,7 @@ import { readLatestRelease, summaryOf } from "../releases/latest-release.ts";
 import { openRunningStack } from "../running/open-running.ts";
 import type { OutlinedMember } from "../running/outline.ts";
 import type { PrometheusEndpoint } from "../../program/cluster/prometheus-query.ts";
+import { shareReads } from "../../system/read-proxy.ts";
 
 /** Up to this number of services, a process in each pod costs little. */
 const fewServices = 5;
@@ -20,6 +21,7 @@ const requestSeconds = 10;
 /** `npx quorum status`: what runs, and what is wrong with it. Exits with code 1 if it finds a problem. */
 export async function status(argv: string[]): Promise<number> {
   const { words, options } = readWords("status", argv);
+  using _reads = shareReads();
   const { outline, kubectl, id, latest } = await openRunningStack(options, requestSeconds);
   const { prometheus } = outline;
   const members = selectMembers(outline.members, words);

@@ -1,6 +1,7 @@
 import { minReadySeconds } from "../../plan/services/index.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 import { specOf, statusOf } from "./live-fields.ts";
+import { compareText } from "../../plan/util/index.ts";
 
 /** Marks the pod of a one-off command, which also has its service's labels. */
 export const runLabel = "quorum.dev/run";
@@ -31,7 +32,7 @@ export function runningPodOf(owner: KubeObject, pods: readonly KubeObject[]): Ku
 }
 
 export function newestFirst(objects: readonly KubeObject[]): KubeObject[] {
-  return objects.toSorted((a, b) => created(b).localeCompare(created(a)));
+  return objects.toSorted((a, b) => compareText(created(b), created(a)));
 }
 
 /** Names of the containers of a pod that are ready. */
