@@ -35,7 +35,9 @@ test("records releases without their secrets, and refuses a lost volume before a
   const version = (V: string) => ({ web: { ...web, volumes: { data }, env: { V, NOTE: { secure: "between us" } } } });
   expect(await pulumi("up staging", version("good"))).toMatchObject(succeeds("release 1 is deployed"));
   const binaryData = find(cluster, "ConfigMap", "quorum-release-staging--shop-1.1")?.["binaryData"];
-  const recorded = gunzipSync(Buffer.from(Object.values(binaryData as object).join(), "base64")).toString();
+  const recorded = Object.values(binaryData as Record<string, string>)
+    .map((part) => gunzipSync(Buffer.from(part, "base64")).toString())
+    .join();
   expect(recorded).toContain('"env":{"V":"good","NOTE":{"secure":"unset"}}');
 
   expect(await pulumi("up staging", version("rejected-by-provider"))).toMatchObject(

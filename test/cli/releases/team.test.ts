@@ -110,7 +110,9 @@ test("rollback restores every value and file, from a clone that is older than bo
 
   // More people can read these than the app's namespace.
   for (const { data, binaryData } of named(cluster, "ConfigMap").filter(isRelease)) {
-    const config = gunzipSync(Buffer.from(Object.values(binaryData as object).join(), "base64")).toString();
+    const config = Object.values(binaryData as Record<string, string>)
+      .map((part) => gunzipSync(Buffer.from(part, "base64")).toString())
+      .join();
     expect(config + JSON.stringify(data)).not.toMatch(/token-|guest|limit \d/);
   }
   cluster.remove(...named(cluster, "Secret").filter(isRelease));
