@@ -23,15 +23,17 @@ export async function reviewStack(name: string, file: string, log: Log): Promise
     log(`warning: the stack is not checked, as it cannot be rendered yet: ${(error as Error).message}`);
   });
   // The policy stays mandatory: what the new stack violates becomes an exception, which its owner can see and remove.
-  const others = (violations ?? []).filter(({ rule }) => rule !== "backups");
-  for (const violation of others) log(`warning: accepted in quorum:policy.exceptions: ${violationLine(violation)}`);
-  const imported = others.map(({ rule, object }) => ({ rule, object, reason: "the app was imported like this" }));
-  const exceptions = [
-    { rule: "backups", object: "*", reason: "backups are not set up yet" },
-    ...new Map(imported.map((item) => [`${item.rule} ${item.object}`, item])).values(),
-  ];
-  if (violations?.length !== 0)
-    appendFileSync(file, stackText([], { policy: { exceptions } }).replace("config:\n", ""));
+  const accepted = violations ?? [];
+  for (const violation of accepted.filter(({ rule }) => rule !== "backups"))
+    log(`warning: accepted in quorum:policy.exceptions: ${violationLine(violation)}`);
+  const unique = new Map(accepted.map(({ rule, object }) => [`${rule} ${object}`, { rule, object }]));
+  const exceptions = (violations === undefined ? [{ rule: "backups", object: "*" }] : [...unique.values()]).map(
+    (item) => ({
+      ...item,
+      reason: item.rule === "backups" ? "backups are not set up yet" : "the app was imported like this",
+    }),
+  );
+  if (exceptions.length > 0) appendFileSync(file, stackText([], { policy: { exceptions } }).replace("config:\n", ""));
   for (const line of nextSteps(name, stack.config())) log(line);
   if (violations !== undefined) reportCapacity({ stack, log }, await capacityOf({ stack, log }, "file"));
 }
@@ -46,8 +48,8 @@ function nextSteps(stack: string, config: Config): string[] {
         `warning: Let's Encrypt cannot reach the private address ${address}; if a public one leads to it, use that in the record, and add it to the host's addresses`,
     ),
     `to deploy it: npx quorum up --stack ${stack}`,
-    "the next two steps, in docs/guides/rented-servers.md:",
-    "  1. backups: the data of a lost server is lost too; add quorum:backup and quorum:controlPlane.etcd.backup",
+    "the next two steps, in node_modules/quorum/docs/guides/rented-servers.md:",
+    "  1. backups: the data of a lost server is lost too; add quorum:backup, and backup: true to each volume",
     "  2. a receiver: no one is notified of alerts yet; replace unattended with receivers in quorum:monitoring.alertmanager",
   ];
 }

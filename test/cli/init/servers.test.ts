@@ -122,8 +122,9 @@ test("a Compose app and one server become a stack file", async () => {
         dashboards: { enabled: true }
       quorum:policy:
         exceptions:
-          - { rule: backups, object: "*", reason: backups are not set up yet }
           - { rule: pinned-images, object: Deployment apps/db, reason: the app was imported like this }
+          - { rule: backups, object: quorum:controlPlane.etcd.backup, reason: backups are not set up yet }
+          - { rule: backups, object: quorum:services.db.volumes, reason: backups are not set up yet }
     "
   `);
   expect(text).toMatch(/^create the DNS record: shop.example.com A 203.0.113.11\n[^]*1\. backups.*\n.*2\. a receiver/m);
