@@ -9,9 +9,9 @@ import { RentedServer } from "../e2e/support/rented/servers.ts";
 import { packageArchive } from "../support/package-archive.ts";
 import { failedVisits, openPorts, openRequest, packetsBetween } from "./support/from-router.ts";
 import { provideImages } from "./support/prod-stack.ts";
-import { guide, ServerOwner } from "./support/server-owner.ts";
+import { commands, guideBlock, ServerOwner } from "./support/server-owner.ts";
 
-const { plan, up, restore, replace } = guide;
+const { plan, up, replace } = commands;
 const internet = new Internet();
 const hosts = ["cp-a", "cp-b", "cp-c"];
 const servers = [1, 2, 3].map((number) => new RentedServer(number));
@@ -78,7 +78,7 @@ async function expectEncryption(): Promise<void> {
 }
 
 // The stack file names the shipped Kubernetes, which conda-forge does not have: run it with QUORUM_COMPILE=1.
-describe.skipIf(runsPackaged())("Pulumi.prod.yaml on three new servers, by the guide", () => {
+describe.skipIf(runsPackaged())("Pulumi.prod.yaml on three new servers", () => {
   const stopped = existingHosts();
 
   beforeAll(async () => {
@@ -123,7 +123,8 @@ describe.skipIf(runsPackaged())("Pulumi.prod.yaml on three new servers, by the g
   });
 
   test("the database comes back from its backup, and the plan names its host", async () => {
-    expect(await typed(restore)).toMatch(/count \n-+\n +1000\n/);
+    expect(await typed(guideBlock("CREATE TABLE trial"))).toMatch(/count \n-+\n +1000\n/);
+    await typed("npx quorum backup run etcd --stack prod");
     const host = await hostOf("db");
     expect(await typed(plan)).toMatch(new RegExp(`^ +${host} .* apps/\\S*db`, "m"));
   });
@@ -209,7 +210,7 @@ describe.skipIf(runsPackaged())("Pulumi.prod.yaml on three new servers, by the g
     internet.setRecords(await shop.records());
     const began = performance.now();
     const failed = await failedVisits(without(server), async () => {
-      console.log(await typed(`${replace.replaceAll("cp-b", host)} --yes 2>&1`));
+      console.log(await typed(`${replace(host)} --yes 2>&1`));
     });
     console.log(`${host} was replaced in ${((performance.now() - began) / 1000).toFixed(0)} s`);
     expect(await orders()).toBe(before);

@@ -9,7 +9,7 @@ import { RentedServer } from "../e2e/support/rented/servers.ts";
 import { packageArchive } from "../support/package-archive.ts";
 import { failedVisits, openPorts } from "./support/from-router.ts";
 import { provideImages } from "./support/prod-stack.ts";
-import { guide, ServerOwner } from "./support/server-owner.ts";
+import { commands, ServerOwner } from "./support/server-owner.ts";
 
 /** A control-plane host and a worker, with only the shop, its database, and metrics. */
 const smaller = {
@@ -66,7 +66,7 @@ describe.skipIf(runsPackaged())("servers that 7f5be20a has set up", () => {
     for (const server of servers) await server.create();
     await shop.writeStack(servers, unavailable, smaller);
     internet.setRecords(await shop.records());
-    await shop.typed(guide.up);
+    await shop.typed(commands.up);
     await shop.sql("CREATE TABLE orders AS SELECT generate_series(1, 5000) id");
   }, 3_600_000);
 
@@ -80,7 +80,7 @@ describe.skipIf(runsPackaged())("servers that 7f5be20a has set up", () => {
 
     await shop.shell(`npm install -D ${await packageArchive()}`);
     shop.edit({ edition: 4 });
-    const failed = await failedVisits(servers, async () => console.log(await shop.typed(`${guide.up} 2>&1`)));
+    const failed = await failedVisits(servers, async () => console.log(await shop.typed(`${commands.up} 2>&1`)));
 
     const after = await pods();
     const restarted = before.filter((line) => !after.includes(line)).map((line) => line.replace(/ .*/, ""));
@@ -91,7 +91,7 @@ describe.skipIf(runsPackaged())("servers that 7f5be20a has set up", () => {
       [22, 80, 443, 6443],
       [22, 80, 443],
     ]);
-    expect(await shop.typed(`${guide.up} --verbose`)).toContain("nothing to change");
+    expect(await shop.typed(`${commands.up} --verbose`)).toContain("nothing to change");
     expect(failed).toEqual([]);
   });
 
@@ -100,7 +100,7 @@ describe.skipIf(runsPackaged())("servers that 7f5be20a has set up", () => {
     shop.edit({ "services/shop/env/RELEASE": "second" });
     await shop.typed(`git add . && git commit --quiet --message Second && git clone --quiet . ../ci
     export SSH_AUTH_SOCK= KUBECONFIG=$PWD/.quorum/deploy.kubeconfig
-    cd ../ci && npm ci && ${guide.up}`);
+    cd ../ci && npm ci && ${commands.up}`);
     expect(await shop.curl("https://shop.example.com")).toMatch(/^second /);
   });
 

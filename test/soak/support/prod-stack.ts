@@ -52,6 +52,23 @@ export function withKeys(text: string, values: Readonly<Record<string, unknown>>
   return document.toString();
 }
 
+/** The servers share this machine's disk and its kernel, which may have cgroup v1. Images may be those of the recipes. */
+export const ofThisMachine = (unavailable: readonly string[]) => ({
+  "ingress/acme/server": "https://acme.example.com:14000/dir",
+  "ingress/acme/caCertificate": readFileSync(file("site.crt"), "utf8"),
+  "controlPlane/kubelet/evictionHard": {
+    "memory.available": "100Mi",
+    "nodefs.available": "2Gi",
+    "imagefs.available": "2Gi",
+  },
+  "controlPlane/kubelet/imageGCHighThresholdPercent": 100,
+  "controlPlane/kubelet/failCgroupV1": false,
+  "controlPlane/kubeProxy/conntrack/maxPerCore": 0,
+  "controlPlane/ignorePreflightErrors": ["SystemVerification"],
+  "images/unavailable": unavailable,
+  "images/mirror": "registry.example.com",
+});
+
 /** A release's Pulumi.prod.yaml for these servers, with the shop. */
 export function prodStack(
   text: string,
@@ -66,19 +83,11 @@ export function prodStack(
     ),
     "images/builds/app/digest": taggedDigest("quorum/app", "dev"),
     "mesh/external/msgd/subnets": [`${internet}/32`],
-    "ingress/acme/server": "https://acme.example.com:14000/dir",
-    "ingress/acme/caCertificate": caCertificate,
     "backup/caCertificate": caCertificate,
     "controlPlane/etcd/backup/store/s3/caCertificate": caCertificate,
     "controlPlane/etcd/backup/recipients": [recipient],
   };
   const sizes = {
-    "controlPlane/kubelet/evictionHard": {
-      "memory.available": "100Mi",
-      "nodefs.available": "2Gi",
-      "imagefs.available": "2Gi",
-    },
-    "controlPlane/kubelet/imageGCHighThresholdPercent": 100,
     "services/metricsdemo/replicas": 2,
     "services/metricsdemo/resources/cpuMillis": 50,
     "services/svca/autoscale": { minReplicas: 2, maxReplicas: 3 },
@@ -89,16 +98,8 @@ export function prodStack(
     "monitoring/prometheus/cpuMillis": 50,
     "monitoring/prometheus/scrapeIntervalSeconds": 60,
   };
-  // The servers share this machine's kernel, which may have cgroup v1, and images may be those of the recipes.
-  const ofThisMachine = {
-    "controlPlane/kubelet/failCgroupV1": false,
-    "controlPlane/kubeProxy/conntrack/maxPerCore": 0,
-    "controlPlane/ignorePreflightErrors": ["SystemVerification"],
-    "images/unavailable": unavailable,
-    "images/mirror": "registry.example.com",
-    "mesh/build": "stock",
-  };
-  const keys = { ...addressesAndKeys, ...sizes, ...ofThisMachine, "services/shop": shopService };
+  const more = { "mesh/build": "stock", "services/shop": shopService };
+  const keys = { ...addressesAndKeys, ...sizes, ...ofThisMachine(unavailable), ...more };
   return withKeys(text.replaceAll("s3.example.com", "$&:9000"), keys);
 }
 

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { expect } from "vitest";
 import { binaryPath } from "../../../src/local/toolchain/index.ts";
 import { shellQuote } from "../../../src/plan/util/index.ts";
 import { packageRoot } from "../../../src/system/paths.ts";
@@ -9,30 +10,37 @@ import { smallApp, UserRepository } from "../../support/user-repository.ts";
 import { prodSecrets, prodStack, withKeys } from "./prod-stack.ts";
 
 const page = readFileSync(join(packageRoot, "docs/guides/rented-servers.md"), "utf8");
-const [keygen = "", pin = "", plan = "", up = "", restore = "", replace = ""] = [
-  ...page.matchAll(/```sh\n([^`]*)\n```/g),
-].map(([, block]) => block);
 
-/** The commands of the guide to rented servers. */
-export const guide = { plan, up, restore, replace };
+/** The code block of the guide to rented servers that contains a text. */
+export function guideBlock(text: string): string {
+  const blocks = [...page.matchAll(/^```(?:sh|yaml)\n([^]*?)\n```/gm)].map(([, block = ""]) => block);
+  return blocks.find((block) => block.includes(text)) ?? expect.fail(`the guide has no code block with "${text}"`);
+}
 
-/** The repository of someone who follows that guide, on a machine that reaches the servers. */
+/** The commands for Pulumi.prod.yaml. Its three servers share this machine's cores, so they need more time. */
+export const commands = {
+  plan: "npx quorum plan --stack prod",
+  up: "npx quorum up --stack prod --timeout 900",
+  replace: (host: string) => `npx quorum control-plane replace ${host} --stack prod --timeout 900`,
+};
+
+/** The repository of someone who has rented servers, on a machine that reaches them. */
 export class ServerOwner extends UserRepository {
-  constructor() {
-    super("shop", smallApp("hello", 8080));
+  constructor(files = smallApp("hello", 8080)) {
+    super("shop", files);
   }
 
-  /** The guide's first step, with the installed package's example. @param more further keys of the stack file */
+  /** Adapts the installed package's Pulumi.prod.yaml. @param more further keys of the stack file */
   async writeStack(
     servers: readonly RentedServer[],
     unavailable: readonly string[],
     more: Readonly<Record<string, unknown>> = {},
   ): Promise<void> {
     await this.typed("npx --no quorum init --local");
-    const recipient = /age1\w+/.exec(await this.typed(keygen))?.[0] ?? "";
+    const recipient = /age1\w+/.exec(await this.typed("npx quorum backup keygen ../etcd-backup.key"))?.[0] ?? "";
     const stack = prodStack(this.read("node_modules/quorum/Pulumi.prod.yaml"), servers, recipient, unavailable);
     this.write({ "Pulumi.prod.yaml": withKeys(stack, more), ".quorum/secrets.prod.yaml": prodSecrets });
-    await this.typed(pin);
+    await this.typed("chmod 600 .quorum/secrets.prod.yaml\nnpx quorum pull --stack prod");
   }
 
   edit(values: Readonly<Record<string, unknown>>): void {
@@ -46,7 +54,7 @@ export class ServerOwner extends UserRepository {
 
   /** The A records that `plan` asks for. */
   async records(): Promise<Record<string, string[]>> {
-    const rows = [...(await this.typed(plan)).matchAll(/^ +(\S+\.example\.com) +([\d., ]+)/gm)];
+    const rows = [...(await this.typed(commands.plan)).matchAll(/^ +(\S+\.example\.com) +([\d., ]+)/gm)];
     return Object.fromEntries(rows.map(([, name = "", addresses = ""]) => [name, addresses.trim().split(", ")]));
   }
 

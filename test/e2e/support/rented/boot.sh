@@ -12,6 +12,7 @@ mount -o remount,bind,ro proc/sys
 for setting in etc/kernel-settings/*; do mount --bind "$setting" "proc/sys/$(basename "$setting" | tr . /)"; done
 head -n 1 /proc/swaps >etc/no-swaps
 mount --bind etc/no-swaps proc/swaps
+if [ -e etc/meminfo ]; then mount --bind etc/meminfo proc/meminfo; fi
 mount -t sysfs -o ro sysfs sys
 if [ -e /sys/fs/cgroup/cgroup.controllers ]; then
   mount -t cgroup2 cgroup2 sys/fs/cgroup

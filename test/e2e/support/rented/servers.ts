@@ -1,4 +1,4 @@
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect } from "vitest";
 import { serviceState, startService, stopService } from "../../../../src/local/background-service.ts";
@@ -19,12 +19,17 @@ const masked =
   "systemd-binfmt systemd-modules-load systemd-pstore console-getty getty-static getty@tty1 sys-kernel-config.mount sys-kernel-debug.mount sys-kernel-tracing.mount";
 
 export function serverImage() {
-  const options = [repository, `systemctl mask ${masked}`].map(
+  const options = [repository, `systemctl mask ${masked}`, "useradd --create-home --password x debian"].map(
     (line) => `--customize-hook=chroot "$1" env -u APT_CONFIG sh -c '${line}'`,
   );
-  const packages = ["systemd", "dbus", "openssh-server", "iproute2", "ca-certificates", "apt-utils", "procps"];
+  const packages = "systemd dbus openssh-server iproute2 ca-certificates apt-utils procps sudo".split(" ");
   return debianLayer(packages, console.log, { options, key: options.join() });
 }
+
+const meminfo = (memoryMiB: number) =>
+  readFileSync("/proc/meminfo", "utf8")
+    .replaceAll(/^(Mem\w+: +)\d+/gm, (_, name: string) => `${name}${memoryMiB * 1024}`)
+    .trim();
 
 /** A new Debian with systemd and sshd. As at a provider, it has a /32 address and a small MTU, and its only neighbour is a router. */
 export class RentedServer {
@@ -32,8 +37,11 @@ export class RentedServer {
   readonly address: string;
   readonly ipv6: string;
   readonly #root: string;
+  readonly #memoryMiB: number | undefined;
 
-  constructor(number: number) {
+  /** @param memoryMiB what it reports, and all that its processes can use; by default this machine's memory */
+  constructor(number: number, memoryMiB?: number) {
+    this.#memoryMiB = memoryMiB;
     this.name = `rented-${number}`;
     this.address = `10.211.${number}.${10 + number}`;
     this.ipv6 = `fd00:211:${number}::2`;
@@ -46,12 +54,16 @@ export class RentedServer {
       "etc/hostname": this.name,
       "etc/hosts": `127.0.0.1 localhost ${this.name}`,
       "etc/machine-id": crypto.randomUUID().replaceAll("-", ""),
-      // All servers share two cores, so Go programs trade memory for fewer garbage collections.
-      "etc/systemd/system.conf": "[Manager]\nDefaultEnvironment=GOGC=400",
+      ...(this.#memoryMiB === undefined
+        ? // All servers share two cores, so Go programs trade memory for fewer garbage collections.
+          { "etc/systemd/system.conf": "[Manager]\nDefaultEnvironment=GOGC=400" }
+        : { "etc/meminfo": meminfo(this.#memoryMiB) }),
       "etc/resolv.conf": `nameserver ${internet}`,
       "etc/apt/sources.list": "deb [trusted=yes] file:/srv/debian ./",
       "etc/ssl/certs/ca-certificates.crt": readFileSync(file("site.crt"), "utf8"),
       "root/.ssh/authorized_keys": readFileSync(file("ssh-key.pub"), "utf8"),
+      "home/debian/.ssh/authorized_keys": readFileSync(file("ssh-key.pub"), "utf8"),
+      "etc/sudoers.d/debian": "debian ALL=(ALL) NOPASSWD: ALL",
       ...Object.fromEntries(Object.keys(kernelSettings).map((name) => [`etc/kernel-settings/${name}`, "0"])),
     };
     for (const [path, text] of Object.entries(files)) {
@@ -76,7 +88,15 @@ export class RentedServer {
       `${routers} address add ${ipv6.replace(/2$/, "1")}/64 dev ${name} nodad`,
     ])
       await run("ip", line.split(" "));
-    const enter = `for folder in ${createCgroups(name).join(" ")}; do echo $$ >"$folder/cgroup.procs"; done; exec "$@"`;
+    const cgroups = createCgroups(name);
+    if (this.#memoryMiB !== undefined) {
+      const limits = cgroups.flatMap((cgroup) => [
+        join(cgroup, "memory.limit_in_bytes"),
+        join(cgroup, "../memory.max"),
+      ]);
+      writeFileSync(limits.find(existsSync) ?? expect.fail("cgroups cannot limit memory here"), `${this.#memoryMiB}M`);
+    }
+    const enter = `for folder in ${cgroups.join(" ")}; do echo $$ >"$folder/cgroup.procs"; done; exec "$@"`;
     await startService({
       name,
       command: "/bin/bash",
