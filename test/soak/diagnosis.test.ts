@@ -177,7 +177,7 @@ describe("up names, and status names again,", () => {
       expect(watch.output()).not.toContain(paymentKey);
     } finally {
       await up.stop();
-      await kubectl(["delete", "deployments", "-n", stack.apps, "-l", "app!=store", "--cascade=foreground"]);
+      await kubectl(["delete", "deploy,services", "-n", stack.apps, "-l", "app!=store", "--cascade=foreground"]);
     }
   });
 });
