@@ -75,7 +75,7 @@ interface ReceiverCalls {
   /** If the URL is secret, `outbound` has to list its destination. */
   readonly webhook?: { readonly url?: unknown; readonly call?: string | undefined } | undefined;
   readonly email?: { readonly smarthost: string } | undefined;
-  readonly slack?: object | undefined;
+  readonly slack?: { readonly apiUrl?: unknown } | undefined;
   readonly pagerduty?: object | undefined;
 }
 
@@ -199,6 +199,7 @@ export function receiverPorts(
     settings.deadMansSwitch?.url,
     ...Object.values(settings.receivers).flatMap(({ webhook, slack, pagerduty }) => [
       webhook?.url,
+      slack?.apiUrl,
       ...(slack || pagerduty ? ["https://"] : []),
     ]),
   ].filter((url) => typeof url === "string");

@@ -110,7 +110,7 @@ describe("monitoring", () => {
   it("connects to receivers in the configured subnets, or else anywhere on their ports", () => {
     const receivers = {
       mail: { email: { smarthost: "smtp.example.com:587" } },
-      chat: { slack: {} },
+      chat: { slack: { apiUrl: "https://chat.example.com:8065/hooks/x" } },
       page: { pagerduty: {} },
       plain: { webhook: { url: "http://hook.example.com/x" } },
     };
@@ -118,7 +118,7 @@ describe("monitoring", () => {
       pairs(settings({ alertmanager: { ...on, receivers, ...alertmanager } })).filter((pair) =>
         /^alertmanager → [\d.]+\//.test(pair),
       );
-    expect(reached({})).toEqual(["alertmanager → 0.0.0.0/0: 80 443 587"]);
+    expect(reached({})).toEqual(["alertmanager → 0.0.0.0/0: 80 443 587 8065"]);
     expect(reached({ outbound: [{ subnet: "192.0.2.0/24", port: 25, protocol: "TCP" }] })).toEqual([
       "alertmanager → 192.0.2.0/24: 25",
     ]);
