@@ -188,12 +188,15 @@ describe.skipIf(runsPackaged())("a Compose app on a server of 4 GiB, by the guid
     shop = await newClone();
     await moveFirstHost(replacement);
     await setSecrets();
+    for (const [, key = ""] of (await type(`! ${up}`)).matchAll(/^ +(services\.\S+):/gm))
+      await shop.typed(`echo interim-value | npx quorum secret set ${key} --stack prod`);
     const orders = acmeOrders();
     expect(await type(fromGuide("restore all"))).toContain(`shop.example.com A ${replacement.address}`);
     expect(acmeOrders()).toBe(orders);
     pointAt(replacement);
     await type(up);
     expect(acmeOrders()).toBe(orders + 1);
+    expect(await shop.typed("npx quorum exec web --stack prod -- printenv PAYMENT_KEY")).toBe("key-of-no-bank\n");
     await order(100);
   });
 

@@ -21,6 +21,7 @@ const compose = `services:
     ports: ["8080:8080"]
     environment: &database
       DATABASE_URL: postgres://postgres:\${DB_PASSWORD}@db/postgres
+      PAYMENT_KEY: \${PAYMENT_KEY}
     depends_on: [db]
   worker:
     build: app
@@ -55,7 +56,7 @@ process.on("SIGTERM", () => server.close(() => process.exit()));
 
 const files = {
   "compose.yaml": compose,
-  ".env": "DB_PASSWORD=password-of-the-test-shop\n",
+  ".env": "DB_PASSWORD=password-of-the-test-shop\nPAYMENT_KEY=key-of-no-bank\n",
   ".gitignore": ".env\nnode_modules\n",
   "app/Dockerfile": `FROM node:24-slim
 WORKDIR /app
