@@ -22,6 +22,7 @@ import { benchPackage } from "./package.ts";
 import { benchPulumi } from "./pulumi-checks.ts";
 import { benchDir } from "./bench-paths.ts";
 import { benchRender } from "./render.ts";
+import { benchServer } from "./server.ts";
 import { benchStart, type StartKind, startRows } from "./start.ts";
 import { benchStatus } from "./status.ts";
 import { formatReport, type Row } from "./table.ts";
@@ -35,6 +36,7 @@ const withoutPeers: Readonly<Record<string, (options: Requested & BenchOptions) 
   cluster: async (options) => [...(await benchCluster(options)), ...startRows()],
   "control-plane": () => benchControlPlane(log),
   "host-loss": benchHostLoss,
+  server: benchServer,
   etcd: benchEtcd,
   database: benchDatabase,
   mesh: benchMesh,

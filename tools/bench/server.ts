@@ -1,0 +1,59 @@
+import { existingHosts, stopHost } from "../../src/local/hosts.ts";
+import { succeed } from "../../test/e2e/support/quorum.ts";
+import { Internet } from "../../test/e2e/support/rented/internet.ts";
+import { describeUse, platformUse, podUse } from "../../test/soak/support/pod-use.ts";
+import { fromGuide, SmallShop, smallServer } from "../../test/soak/support/small-shop.ts";
+import { type BenchOptions, median, timed } from "./measure.ts";
+import { type Row, spread } from "./table.ts";
+
+/** From a bare server to HTTPS, deployments of one changed line, and what the platform then requests and uses. */
+export async function benchServer({ rounds = 3, log }: BenchOptions): Promise<Row[]> {
+  const [internet, server, shop] = [new Internet(), smallServer(1), new SmallShop()];
+  const stopped = existingHosts();
+  const deploy = async (text: string): Promise<void> => {
+    await shop.typed(fromGuide("quorum up"));
+    const page = await shop.curl("https://shop.example.com");
+    if (page !== text) throw new Error(`the app answers "${page}" instead of "${text}"`);
+  };
+  try {
+    for (const name of stopped) await stopHost(name);
+    await shop.create();
+    await internet.start();
+    await internet.startAccounts();
+    await server.create();
+    internet.setRecords({ "shop.example.com": [server.address] });
+    log("init and the first up");
+    const init = await timed(() => shop.typed(fromGuide("quorum init")));
+    await shop.adaptStack();
+    const first = await timed(() => deploy("first"));
+    const [changes, restarts]: [number[], number[]] = [[], []];
+    for (let round = 1; round <= rounds; round++) {
+      log(`change ${round} of ${rounds}`);
+      await shop.release(`change ${round}`);
+      changes.push(await timed(() => deploy(`change ${round}`)));
+      restarts.push(await timed(() => restartPods(shop)));
+    }
+    log("the use of the pods");
+    const pods = await podUse(shop, 60);
+    return [
+      { measurement: "init --host", seconds: init },
+      { measurement: "the first up, until HTTPS answers", seconds: first },
+      spread("up of one changed line", changes),
+      { ...spread("kubectl rollout restart", restarts), ratio: (median(restarts) ?? NaN) / (median(changes) ?? NaN) },
+      ...[...pods, { name: "the platform", ...platformUse(pods) }].map((pod) => ({
+        measurement: pod.name,
+        remark: describeUse(pod),
+      })),
+    ];
+  } finally {
+    await shop.discard();
+    await server.remove();
+    await internet.stop();
+    if (stopped.length > 0) await succeed(["start"]);
+  }
+}
+
+/** What Kubernetes itself needs for such a deployment. */
+async function restartPods(shop: SmallShop): Promise<void> {
+  for (const verb of ["restart", "status"]) await shop.kubectl(`rollout ${verb} -n apps deploy/web deploy/worker`);
+}
