@@ -40,6 +40,16 @@ describe("levels", () => {
     expect(levelOf("weights", { ...none, mandatory: ["probes"] }, { stack: "dev" })).toBe("advisory");
   });
 
+  it("leave a warning for a volume whose missing backup has an exception", () => {
+    const key = "quorum:services.db.volumes";
+    const unsavedVolumes = [{ key, volumes: ["data"], isJob: false }];
+    const input = { facts: { ...facts, stack: "prod", unsavedVolumes }, resources: [] };
+    const lines: string[] = [];
+    const report = checkPolicy(input, { ...none, ...except({ rule: "backups", object: key }) }, today);
+    enforce(report, (line) => lines.push(line));
+    expect(lines[0]).toContain(`warning: ${key} contain data, but there is no backup of data;`);
+  });
+
   it("decide what stops a run, and with which exit code", () => {
     const lines: string[] = [];
     const log = (line: string) => lines.push(line);

@@ -141,7 +141,7 @@ describe.skipIf(runsPackaged())("a Compose app on a server of 4 GiB, by the guid
     expect(await type(fromGuide("quorum status"), clone)).toContain("the shop is open");
     await type(up, clone);
     expect(await visit()).toBe("second");
-    expect(await type(up)).toContain("nothing to change");
+    expect(await type(up)).toMatch(/^warning: quorum:services\.db\.volumes .*backup[^]*^nothing to change/m);
   });
 
   test("with backups and a receiver, someone is notified, and a table comes back", async () => {

@@ -58,6 +58,9 @@ export function enforce(report: PolicyReport, log: (line: string) => void): void
   const isQuiet = isConcise() && isDevelopment(report.stack);
   const advisory = isQuiet ? [] : report.violations.filter(({ level }) => level === "advisory");
   for (const item of advisory) if (dataRules.includes(item.rule)) log(`advisory: ${violationLine(item)}`);
+  // An exception only postpones the backup of a volume: `backup: false` says that it needs none.
+  const excepted = isQuiet ? [] : report.exceptions.flatMap(({ rule, passed }) => (rule === "backups" ? passed : []));
+  for (const { object, text } of excepted) if (object.endsWith(".volumes")) log(`warning: ${object} ${text}`);
   const others = advisory.filter(({ rule }) => !dataRules.includes(rule));
   for (const item of others.slice(0, shownAdvice)) log(asAdvice(`advisory: ${violationLine(item)}`));
   if (others.length > shownAdvice)
