@@ -80,6 +80,7 @@ it("a mirror needs the images of the stack's version of Kubernetes, and none of 
   }
   const options = readOptions("up", ["--stack", "images", "--config-file", configFile]);
   const output: string[] = [];
+  fakeProgram("ssh", "exit 255");
   await mirrorImages(createRun(options, (line) => output.push(line)));
   expect(output).toEqual([expect.stringContaining('"kubeadm config images list" of v1.34.3')]);
 });
