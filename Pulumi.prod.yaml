@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=./stack.schema.json
-# From three new Debian or Ubuntu servers to HTTPS, with a mesh, alerts and backups: docs/guides/rented-servers.md. The names and
-# addresses are reserved for documentation: replace them with your own.
+# Three Debian or Ubuntu servers with HTTPS, a mesh, alerts and backups. The names and addresses are reserved for documentation.
+# For your own servers, begin with docs/guides/rented-servers.md, and take from here what you need.
 config:
   quorum:edition: 4
   quorum:images:
