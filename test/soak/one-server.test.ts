@@ -144,6 +144,17 @@ describe.skipIf(runsPackaged())("a Compose app on a server of 4 GiB, by the guid
     expect(await type(up)).toMatch(/^warning: quorum:services\.db\.volumes .*backup[^]*^nothing to change/m);
   });
 
+  test("the image of releases that are no longer kept is deleted", async () => {
+    const names = await shop.kubectl("get configmaps -n quorum-system -o name");
+    await shop.kubectl(`delete -n quorum-system ${names.match(/\S+-release-\S+\.[13]$/gm)?.join(" ") ?? ""}`);
+    const blobs = async () =>
+      Number((await first.trySsh("find /var/lib/quorum/volumes -path '*/v2/blobs/*' -type f | wc -l")).stdout);
+    const before = await blobs();
+    expect(await type(up)).toContain("deleted 1 image");
+    // Its manifest, its configuration, and the layer with the code.
+    expect(before - (await blobs())).toBe(3);
+  });
+
   test("with backups and a receiver, someone is notified, and a table comes back", async () => {
     addKeys("quorum:backup");
     shop.edit({

@@ -11,7 +11,7 @@ import { prodSecrets, prodStack, withKeys } from "./prod-stack.ts";
 
 const page = readFileSync(join(packageRoot, "docs/guides/rented-servers.md"), "utf8");
 
-/** The code block of the guide to rented servers that contains a text. */
+/** The code block of the guide to rented servers that contains a string. */
 export function guideBlock(text: string): string {
   const blocks = [...page.matchAll(/^```(?:sh|yaml)\n([^]*?)\n```/gm)].map(([, block = ""]) => block);
   return blocks.find((block) => block.includes(text)) ?? expect.fail(`the guide has no code block with "${text}"`);

@@ -5,10 +5,12 @@ import { type HostAddress, Ssh } from "../../../../src/engine/hosts/ssh.ts";
 import { workspace } from "../../../../src/engine/stack-file/load-stack.ts";
 import { shellQuote } from "../../../../src/plan/util/index.ts";
 import { decode } from "../../../../src/engine/runtime/wire-format.ts";
+import { runProcess } from "../../../../src/system/process.ts";
 
-/** Stands in for Pulumi's command provider: it runs remote commands by SSH, and again if any input has changed. */
+/** Stands in for Pulumi's command provider: it runs commands here or by SSH, and again if any input has changed. */
 interface Command {
-  readonly connection: HostAddress;
+  readonly connection?: HostAddress;
+  readonly environment?: Record<string, string>;
   readonly create: string;
   readonly update?: string;
   readonly stdin?: string;
@@ -20,7 +22,12 @@ const plain = (properties: Properties) => decode(properties, [], []) as Command;
 const marker = "command-provider";
 
 async function run(inputs: Properties, which: "create" | "update"): Promise<Properties> {
-  const { connection, stdin = "", create, [which]: script = create } = plain(inputs);
+  const { connection, environment = {}, stdin = "", create, [which]: script = create } = plain(inputs);
+  if (connection === undefined) {
+    const { code, stdout, stderr } = await runProcess("/bin/sh", ["-c", script], { env: environment });
+    if (code !== 0) throw new Error(stderr);
+    return { ...inputs, stdout: stdout.replace(/\n$/, ""), stderr };
+  }
   const ssh = new Ssh(workspace);
   try {
     const whole = `echo ${marker}\nbash <(printf %s ${shellQuote(script)}) < <(printf %s ${shellQuote(stdin)})`;
