@@ -58,7 +58,7 @@ describe("several files", () => {
   });
 
   it("and profiles are given by repeating their option", () => {
-    const { options } = readWords("new", ["--from=/a", "--from=/b", "--profile=c,d", "--profile=e"]);
+    const { options } = readWords("new", ["shop", "--from=/a", "--from=/b", "--profile=c,d", "--profile=e"]);
     expect(options).toMatchObject({ sources: ["/a", "/b"], profiles: ["c", "d", "e"] });
   });
 });

@@ -30,7 +30,11 @@ const web = object("Deployment", "web", {
 const badPod = object("Pod", "web-1", {
   namespace: "apps",
   metadata: { labels: { app: "web" } },
-  status: { containerStatuses: [{ name: "web", ready: false, state: { waiting: { reason: "ImagePullBackOff" } } }] },
+  status: {
+    containerStatuses: [
+      { name: "web", image: "web:1", ready: false, state: { waiting: { reason: "ImagePullBackOff" } } },
+    ],
+  },
 });
 const settings = object("ConfigMap", "settings", { namespace: "apps", metadata });
 const isJob = ({ kind }: KubeObject) => kind === "Job";
