@@ -171,6 +171,15 @@ export const exemptions: readonly Exemption[] = [
     reason: "it has no CPU limit: throttled, it would make every pod that waits for a volume wait longer",
   },
   { object: "Deployment/kube-system/metrics-server", check: "pod-networkpolicy", reason: systemNamespace },
+  ...[
+    ...["prometheus", "alertmanager", "kube-state-metrics", "metrics-server", "node-exporter"],
+    ...["otel-agent", "otel-events", "otel-gateway", "local-path-provisioner", "volume-usage"],
+  ].map((name): Exemption => ({
+    object: `*/*/${name}`,
+    check: "container-memory-requests-equal-limits",
+    stacks: ["prod"],
+    reason: "on own servers it requests its measured use, as the sum of the limits does not fit 4 GiB",
+  })),
   ...Object.entries({
     "pod-networkpolicy": "it has its host's network, where no policy holds; it is what enforces them",
     "container-memory-requests-equal-limits":
