@@ -33,7 +33,7 @@ test.skipIf(runsPackaged())(
     shop.env = { ...shop.env, ...cli.env, PULUMI_BACKEND_URL: `file://${shop.directory}/.quorum` };
     await shop.typed("pulumi stack init prod");
     for (const [key, value] of Object.entries(parse(shop.read(".quorum/secrets.prod.yaml")) as Record<string, string>))
-      await shop.typed(`pulumi config set --secret --path quorum:${key} ${value}`);
+      await shop.typed(`echo ${value} | npx quorum secret set ${key} --stack prod`);
 
     for (const release of ["first", "second"]) {
       await shop.release(release);
