@@ -19,6 +19,7 @@ import type { Session } from "../engine/session/session.ts";
 import { enforce, evaluatePolicies } from "../engine/session/enforce-policy.ts";
 import { type Stack, workspace } from "../engine/stack-file/load-stack.ts";
 import { newOwner } from "../engine/stack-file/owner.ts";
+import { UnsetSecretsError } from "../engine/stack-file/read-stack.ts";
 import { awaitEarlierMigrations } from "./app/earlier-migrations.ts";
 import { ensureKubeconfig } from "./control-plane/ensure-kubeconfig.ts";
 import { openStackCluster } from "./open-cluster.ts";
@@ -36,7 +37,11 @@ export async function engineOf(run: Run): Promise<StackEngine> {
   const choice = await chooseFor(run);
   if (!lacksKubeconfig(run)) return choice;
   // In a new clone, Pulumi's state or a host has the kubeconfig. The cluster then shows which engine has the stack.
-  if (choice.engine === "cli" && !choice.isNew) await (await openPulumiEngine(run, choice)).outputs(false);
+  if (choice.engine === "cli" && !choice.isNew)
+    await (await openPulumiEngine(run, choice)).outputs(false).catch((error: unknown) => {
+      // `secret set` must work then, and a command that needs Pulumi still reports them.
+      if (!(error instanceof UnsetSecretsError)) throw error;
+    });
   await ensureKubeconfig(run.stack);
   return lacksKubeconfig(run) ? choice : chooseFor(run);
 }

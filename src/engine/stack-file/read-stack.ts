@@ -141,10 +141,12 @@ export function refuseUnsetSecrets(
   for (const [key, value] of Object.entries(values)) mapSecrets(value, key, note);
   if (unset.length === 0) return;
   const commands = unset.map((path) => `  pulumi config set --secret --path '${path}' --stack ${options.stack}`);
-  throw new Error(
+  throw new UnsetSecretsError(
     `secrets of stack ${options.stack} are { secure: unset } in ${basename(source.file)}, but the Pulumi CLI needs each encrypted; run npx quorum secret set KEY for each, or:\n${commands.join("\n")}`,
   );
 }
+
+export class UnsetSecretsError extends Error {}
 
 /** Ephemeral stacks share the secrets of their file. */
 export const secretsName = ({ file, values }: StackSource, { stack }: StackOptions): string =>

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { editSecretsFile, SecretsFile } from "../../../src/engine/stack-file/secrets-file.ts";
+import { fakePulumi } from "../../support/fake-program.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
 import { fakeSsh } from "../../support/served-programs.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
@@ -19,7 +20,7 @@ test("any value that is written to the secrets file is read back as it was", () 
   expect(written.keys.map((key) => [key, written.get(key)])).toEqual([...values].map(([key, text]) => [key, { text }]));
 });
 
-test("before a stack's hosts are a cluster, a value goes to the local file", async () => {
+test("before a stack's hosts are a cluster, a value goes to the local file, or to a stack of the Pulumi CLI", async () => {
   const controlPlane = {
     mode: "kubeadm",
     kubernetesVersion: "1.37.2",
@@ -43,4 +44,11 @@ test("before a stack's hosts are a cluster, a value goes to the local file", asy
   expect(text).toContain("written to .quorum/secrets.new.yaml, as this checkout has no cluster");
   expect(code).toBe(0);
   expect(readFileSync(join(root, ".quorum/secrets.new.yaml"), "utf8")).toBe('services.web.secrets.env.KEY: "first"\n');
+
+  fakePulumi({ "stack ls": `echo '[{"name": "new"}]'` });
+  const files = { "Pulumi.new.yaml": stack, ".env": "KEY=first\n" };
+  const encrypted = await runInClone("secret set --env-file .env --stack new", files, {
+    PULUMI_BACKEND_URL: "s3://state",
+  });
+  expect(encrypted.text).toContain("encrypted into Pulumi.new.yaml");
 });
