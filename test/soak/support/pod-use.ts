@@ -23,7 +23,7 @@ interface Container {
 }
 
 interface Pod {
-  readonly metadata: { readonly name: string; readonly namespace: string };
+  readonly metadata: { readonly name: string; readonly namespace: string; readonly deletionTimestamp?: string };
   readonly spec: { nodeName: string; containers: Container[]; initContainers?: Container[] };
 }
 
@@ -44,7 +44,7 @@ function requested({ spec: { containers, initContainers = [] } }: Pod, resource:
 /** What the pods of a cluster with one node request, and what they use by the kubelet: CPU over some seconds, and memory after them. */
 export async function podUse(owner: ServerOwner, seconds: number): Promise<PodUse[]> {
   const listed = await owner.kubectl("get pods -A -l '!job-name' --field-selector status.phase=Running -o json");
-  const { items } = JSON.parse(listed) as { items: Pod[] };
+  const items = (JSON.parse(listed) as { items: Pod[] }).items.filter(({ metadata }) => !metadata.deletionTimestamp);
   const path = `/api/v1/nodes/${items[0]?.spec.nodeName ?? ""}/proxy/stats/summary?only_cpu_and_memory=true`;
   const summary = async () => (JSON.parse(await owner.kubectl(`get --raw '${path}'`)) as { pods: PodStats[] }).pods;
   const before = await summary();
