@@ -44,6 +44,13 @@ export const maintainerCommands = {
     options: ["name"],
     load: async () => (await import("./commands/build.ts")).build,
   },
+  "install-in": {
+    group: "maintainers",
+    summary: "build the npm package, and install or upgrade it in a directory of your app's repository",
+    arguments: ["DIRECTORY"],
+    options: [],
+    load: async () => (await import("./commands/build.ts")).installIn,
+  },
   release: {
     group: "maintainers",
     summary: "raise the version, commit it, and tag and pack the package, with notes from the commits",

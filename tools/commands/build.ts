@@ -1,9 +1,13 @@
-import { join } from "node:path";
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { list } from "../../src/plan/util/index.ts";
 import { packageRoot } from "../../src/system/paths.ts";
 import { run } from "../../src/system/run.ts";
-import { readOptions } from "../../src/cli/options/options.ts";
+import { readOptions, readWords } from "../../src/cli/options/options.ts";
+import { resolveUserPath } from "../../src/cli/options/user-path.ts";
 import { printLine } from "../../src/cli/output.ts";
 import { maintainerCommands } from "../command-table.ts";
+import { checkDestination, installPackage } from "../package/install.ts";
 
 const dist = join(packageRoot, "dist");
 
@@ -13,6 +17,24 @@ export async function build(argv: string[]): Promise<number> {
   const { buildPackage } = await import("../package/build-package.ts");
   await buildPackage(packageRoot, dist, { name });
   printLine("the package is in dist/; npm pack ./dist packs it into one file");
+  return 0;
+}
+
+/** `npm run install-in DIRECTORY`: the way from a clone, which has neither tags nor archives, to an installed package. */
+export async function installIn(argv: string[]): Promise<number> {
+  const [path = ""] = readWords("install-in", argv, maintainerCommands["install-in"]).words;
+  const directory = resolve(resolveUserPath(path));
+  checkDestination(packageRoot, directory);
+  printLine(`building quorum, and installing it in ${path}`);
+  const { buildPackage } = await import("../package/build-package.ts");
+  const { archive, earlier } = await installPackage(directory, (out) => buildPackage(packageRoot, out));
+  printLine(`${archive} is installed; commit it with package.json`);
+  if (earlier.length > 0) printLine(`when you commit, delete ${list(earlier)}`);
+  printLine(
+    existsSync(join(directory, "Pulumi.yaml"))
+      ? "next: follow docs/upgrading.md"
+      : `next: run npx quorum init in ${path}`,
+  );
   return 0;
 }
 

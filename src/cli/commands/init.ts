@@ -35,7 +35,7 @@ export async function init(argv: string[]): Promise<number> {
   const project = workingDirectory;
   if (installedPackage(project) === undefined)
     throw new Error(
-      `init is for a directory in which quorum is installed, and ${project} is none; run npm install -D quorum-VERSION.tgz in your app's repository, or add a stack to a checkout with npx quorum new STACK`,
+      `init is for a directory in which quorum is installed, and ${project} is none; in quorum's clone, run npm run install-in ../YOUR-APP/deploy, or add a stack to the clone with npx quorum new STACK`,
     );
   const from = options.sources ?? findApp(project);
   // Fails before anything is written.
