@@ -1,0 +1,34 @@
+# The files of the project in which the manual's examples are rendered; see ../examples.test.ts.
+Dockerfile: &dockerfile |
+  FROM node:22
+  USER 1000
+app/Dockerfile: *dockerfile
+web/Dockerfile: *dockerfile
+.dockerignore: .quorum
+Pulumi.dev.yaml: |
+  config:
+    quorum:edition: 4
+    quorum:controlPlane:
+      { mode: kubeadm, local: true, kubernetesVersion: 1.37.2, clusterName: dev, hosts: { local-1: { address: 10.210.0.11 } } }
+    quorum:images: { registry: "localhost:5000", mirror: "localhost:5000", builds: { web: { context: . } } }
+    quorum:services: { web: { image: web, port: 8000 } }
+base.yaml: |
+  config:
+    quorum:edition: 4
+    quorum:platform: shared
+    quorum:controlPlane: { mode: existing, context: my-cluster }
+    quorum:images: { registry: registry.example.com, digests: allowed }
+    quorum:services:
+      web: { image: ghcr.io/example/web:1.4.2, port: 8000 }
+      api: { image: ghcr.io/example/api:1.4.2, port: 8000 }
+      debug: { like: api }
+argocd.yaml: "{ apiVersion: v1, kind: ConfigMap, metadata: { name: argocd-cm } }"
+k8s/reports/service.yaml: |
+  { apiVersion: v1, kind: Service, metadata: { name: reports-db }, spec: { selector: { app: reports-db }, ports: [{ port: 5432 }] } }
+k8s/shop-db/secret.yaml: "{ apiVersion: v1, kind: Secret, metadata: { name: shop-db-app } }"
+rules/shop.yaml: |
+  groups:
+    - name: shop
+      rules:
+        - { alert: NoOrders, expr: "rate(orders_total[1h]) == 0", labels: { severity: warning } }
+shared/README: a build context
