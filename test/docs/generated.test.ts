@@ -7,7 +7,10 @@ import { z } from "zod";
 import { sections } from "../../src/config/schema/sections.ts";
 import { formsOf } from "../../src/config/schema-walk.ts";
 import { descriptionOf, type JsonSchema, stackSchema } from "../../tools/docs/stack-schema.ts";
-import { generatedFiles } from "../../tools/docs/generated-files.ts";
+import { configurationPages } from "../../tools/docs/configuration.ts";
+import { temporaryWorkspace } from "../support/temporary-files.ts";
+import { generatedFiles, obsoleteFiles } from "../../tools/docs/generated-files.ts";
+import { parsePage } from "./runbooks/pages.ts";
 import { undocumentedMembers } from "./undocumented-members.ts";
 import { packageRoot } from "../../src/system/paths.ts";
 
@@ -33,10 +36,57 @@ function silentKeys(schema: z.core.$ZodType, path: string): string[] {
 }
 
 it("generated documents are up to date", () => {
-  for (const { path, text } of generatedFiles(packageRoot))
+  const files = generatedFiles(packageRoot);
+  expect(obsoleteFiles(packageRoot, files), "run npm run docs").toEqual([]);
+  for (const { path, text } of files)
     expect(readFileSync(join(packageRoot, path), "utf8") === text, `${path} is out of date; run npm run docs`).toBe(
       true,
     );
+});
+
+describe("the stack file reference", () => {
+  const pages = configurationPages(schema);
+  const page = (name: string): string => pages[`docs/reference/configuration/${name}.md`] ?? "";
+
+  it("names every key of the schema", () => {
+    const namesIn = (value: unknown): string[] =>
+      typeof value === "object" && value !== null
+        ? [...Object.keys((value as JsonSchema).properties ?? {}), ...Object.values(value).flatMap(namesIn)]
+        : [];
+    const text = Object.values(pages).join("");
+    expect(namesIn(schema.properties).filter((name) => !text.includes(`\`${name}\``))).toEqual([]);
+  });
+
+  it("has no two headings with the same anchor on a page", () => {
+    for (const [path, text] of Object.entries(pages)) {
+      const { anchors } = parsePage(path, text);
+      expect(anchors, path).toEqual([...new Set(anchors)]);
+    }
+  });
+
+  it("states a range once, and a key of both services and jobs once", () => {
+    expect(
+      Object.values(pages)
+        .join("")
+        .match(/\b(\d+ to \d+)\b.*\b\1\b.*/g),
+    ).toBeNull();
+    expect(`${page("services")}${page("jobs")}`.match(/^- `mountPath`/gm)).toHaveLength(1);
+    expect(page("jobs")).toContain("[`volumes`](services.md#volumesname)");
+  });
+
+  it("lists the keys of each variant separately", () => {
+    expect(page("registry")).toMatch(/`hostname`.*kind: distribution`.*`htpasswd`.*kind: harbor`.*`internalSecret`/s);
+  });
+
+  it("needs a page for a new section", () => {
+    const properties = { ...schema.properties?.["config"]?.properties, "quorum:queues": {} };
+    expect(() => configurationPages({ properties: { config: { properties } } })).toThrow("quorum:queues has no page");
+  });
+
+  it("finds the page of a removed section", () => {
+    const path = "docs/reference/configuration/queues.md";
+    expect(obsoleteFiles(temporaryWorkspace({ [path]: "" }).root, [])).toEqual([path]);
+  });
 });
 
 describe("the component reference", () => {

@@ -20,7 +20,7 @@ it.each(
     "*.md",
     "{app,examples/*,src/local,src/local/toolchain,tools/bench}/README.md",
     "docs/*.md",
-    "docs/!(runbooks)/*.md",
+    "docs/!(runbooks)/**/*.md",
     "docs/runbooks/README.md",
   ),
 )("%s has no broken links", (page) => {

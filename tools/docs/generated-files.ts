@@ -1,5 +1,6 @@
+import { globSync } from "glob";
 import { commandsPage } from "./commands.ts";
-import { configurationPage } from "./configuration.ts";
+import { configurationPages, pagesDirectory } from "./configuration.ts";
 import { referencePage } from "./component-reference.ts";
 import { schemaText, stackSchema } from "./stack-schema.ts";
 
@@ -11,15 +12,21 @@ export interface GeneratedFile {
 }
 
 /**
- * The files that `npm run docs` generates. From the schema: the JSON schema of stack files and docs/reference/configuration.md.
+ * The files that `npm run docs` generates. From the schema: the JSON schema of stack files and their reference.
  * From docstrings: docs/reference/components.md. From the command table: docs/reference/commands.md.
  */
 export function generatedFiles(root: string): GeneratedFile[] {
   const schema = stackSchema();
   return [
     { path: "stack.schema.json", text: schemaText(schema) },
-    { path: "docs/reference/configuration.md", text: configurationPage(schema) },
+    ...Object.entries(configurationPages(schema)).map(([path, text]) => ({ path, text })),
     { path: "docs/reference/commands.md", text: commandsPage() },
     { path: "docs/reference/components.md", text: referencePage(root) },
   ];
+}
+
+/** Pages that are no longer generated, such as that of a renamed section. */
+export function obsoleteFiles(root: string, files: readonly GeneratedFile[]): string[] {
+  const found = globSync(`${pagesDirectory}/*.md`, { cwd: root, posix: true });
+  return found.filter((page) => !files.some(({ path }) => path === page)).sort();
 }

@@ -11,6 +11,8 @@ export interface JsonSchema {
   $id?: string;
   title?: string;
   description?: string;
+  /** The part of the description that is the rule of an error message. It is only for the reference. */
+  "x-rule"?: string;
   type?: string | string[];
   default?: unknown;
   enum?: unknown[];
@@ -24,6 +26,7 @@ export interface JsonSchema {
   propertyNames?: JsonSchema;
   required?: string[];
   items?: JsonSchema;
+  maxItems?: number;
   anyOf?: JsonSchema[];
   oneOf?: JsonSchema[];
   allOf?: JsonSchema[];
@@ -80,7 +83,8 @@ export function schemaText({ definitions = {}, ...schema }: JsonSchema): string 
   const lines = Object.entries(definitions).map(
     ([name, item]) => `    ${JSON.stringify(name)}: ${JSON.stringify(item)}`,
   );
-  return `${JSON.stringify(schema, null, 2).slice(0, -2)},\n  "definitions": {\n${lines.join(",\n")}\n  }\n}\n`;
+  const withoutRules = (key: string, value: unknown): unknown => (key === "x-rule" ? undefined : value);
+  return `${JSON.stringify(schema, withoutRules, 2).slice(0, -2)},\n  "definitions": {\n${lines.join(",\n")}\n  }\n}\n`;
 }
 
 function schemaOf(schema: z.ZodType): JsonSchema {
@@ -105,7 +109,9 @@ function improve(schema: z.ZodType, json: JsonSchema): void {
   const alternatives = alternativesOf(schema);
   if (alternatives !== undefined) json.anyOf = alternatives.map(schemaOf);
   const [, text = "", fallback = ""] = /^(.*?) ?(Default: .*)?$/.exec(descriptionOf(schema)) ?? [];
-  const sentences = [text, allowedText(valueOf(schema)), fallback].filter((part) => part !== undefined && part !== "");
+  const rule = allowedText(valueOf(schema));
+  if (rule !== undefined) json["x-rule"] = rule;
+  const sentences = [text, rule, fallback].filter((part) => part !== undefined && part !== "");
   if (sentences.length > 0) json.description = sentences.map(sentence).join(" ");
   // zod omits the default of a value that is transformed.
   if (schema instanceof z.ZodDefault) json.default ??= schema.def.defaultValue;
@@ -148,10 +154,11 @@ function orSecret(json: JsonSchema): void {
 
 /** Replaces a schema by alternatives, and keeps its description and default. */
 function replaceByForms(json: JsonSchema, formsOf: (own: JsonSchema) => JsonSchema[]): void {
-  const { description, default: fallback, ...own } = json;
+  const { description, "x-rule": rule, default: fallback, ...own } = json;
   for (const key of Object.keys(json)) delete json[key as keyof JsonSchema];
   Object.assign(json, {
     ...(description !== undefined && { description }),
+    ...(rule !== undefined && { "x-rule": rule }),
     ...(fallback !== undefined && { default: fallback }),
     anyOf: formsOf(own),
   });
@@ -162,7 +169,7 @@ function withoutSecret(json: JsonSchema): JsonSchema {
   return json.anyOf?.at(-1)?.$ref === "#/definitions/secret" && text !== undefined ? text : json;
 }
 
-const sentence = (text: string | undefined) => {
+export const sentence = (text: string | undefined): string => {
   const capitalized = `${(text ?? "").charAt(0).toUpperCase()}${(text ?? "").slice(1)}`;
   return /[.!?:]$/.test(capitalized) ? capitalized : `${capitalized}.`;
 };
@@ -184,6 +191,6 @@ function allowedText(schema: z.ZodType): string | undefined {
   if (error === undefined || ["object", "enum", "boolean"].includes(type) || kubernetesTypeOf(schema)) return undefined;
   const message = error({ code: "invalid_type", input: undefined });
   return typeof message === "string"
-    ? message.replace("; set it, for example to ", ", such as ").replace(/; .*$/s, "")
+    ? message.replace("; set it, for example to ", ", such as ").replace(/(?<! ); .*$/s, "")
     : undefined;
 }

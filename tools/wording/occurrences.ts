@@ -37,6 +37,7 @@ const files = ["*.ts", "*.tsx", "*.mjs", "*.js", "*.go", "*.sh", "*.yaml", "*.ym
 const excluded = [
   "stack.schema.json",
   "docs/reference/configuration.md",
+  "docs/reference/configuration",
   "docs/reference/components.md",
   "docs/reference/commands.md",
   "data/kubernetes",

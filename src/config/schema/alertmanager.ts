@@ -1,5 +1,14 @@
 import { parts } from "../../plan/catalog/index.ts";
-import { certificate, cpuMillis, enabled, httpUrl, memoryMiB, reached, secret, storageGiB } from "./part-keys.ts";
+import {
+  certificate,
+  cpuMillis,
+  enabledForAlerts,
+  httpUrl,
+  memoryMiB,
+  reached,
+  secret,
+  storageGiB,
+} from "./part-keys.ts";
 import { outbound } from "./services.ts";
 import { flag, integer, label, list, mapping, named, text, textOr } from "./shapes.ts";
 
@@ -55,7 +64,7 @@ const receiver = mapping({
 });
 
 export const alertmanagerSchema = mapping({
-  enabled,
+  enabled: enabledForAlerts,
   replicas: integer(1, 5, 2)
     .default(parts.alertmanager.defaults.replicas)
     .describe("Number of replicas, which form a cluster to deduplicate notifications."),

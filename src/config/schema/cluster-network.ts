@@ -9,7 +9,7 @@ export const policyEnforcer = choice(policyEnforcers)
 
 /** Pods that serve DNS. */
 export const dnsPods = mapping({
-  namespace: text("a namespace", "openshift-dns", dnsName, 63).describe("Their namespace."),
-  labels: strings("labels of the pods").describe("Their labels."),
+  namespace: text("a namespace", "openshift-dns", dnsName, 63).describe("Namespace of the DNS pods."),
+  labels: strings("labels of the pods").describe("Labels of the DNS pods."),
   port: integer(1, 65535, 53).default(53).describe("Port of the container, not of the Service."),
 });

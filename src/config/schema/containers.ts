@@ -107,7 +107,7 @@ export const taint = mapping({
 
 const toleration = mapping({
   key: text("the key of a taint", "dedicated", labelKey, 316).describe("Key of the taint."),
-  value: taintValue.describe("Default: any value."),
+  value: taintValue.describe("Value of the taint. Default: any value."),
   effect: taintEffect.optional().describe("Effect of the taint. Default: any effect."),
 });
 
@@ -128,7 +128,7 @@ export const placement = mapping({
   spreadZones: spreading
     .optional()
     .describe(
-      "The same for zones. Default: hard if the stack knows of at least two zones with enough capacity for an even spread, otherwise soft.",
+      "Whether pods must be spread over zones (hard), should be (soft), or need not be (off). Default: hard if the stack knows of at least two zones with enough capacity for an even spread, otherwise soft.",
     ),
 });
 

@@ -187,7 +187,7 @@ export const controlPlaneSchema = z.discriminatedUnion(
           .describe("Database size in MiB above which etcd rejects writes. etcd's default is 2048, its maximum 8192."),
         eventsQuotaMiB: memory(100, 8192, 1024)
           .optional()
-          .describe("The same for the etcd for events. Default: quotaMiB."),
+          .describe("Database size in MiB above which the separate etcd for events rejects writes. Default: quotaMiB."),
         roundTripMillis: integer(1, 5000, 10)
           .default(10)
           .describe(
@@ -254,7 +254,7 @@ export const controlPlaneSchema = z.discriminatedUnion(
           port: integer(1, 65535, 22).default(22).describe("SSH port of the bastion."),
           user: text("a user name", "jump", /^[a-z_][a-z0-9_-]*$/, 32)
             .optional()
-            .describe("Default: ssh.user."),
+            .describe("User on the bastion. Default: ssh.user."),
           hostKey: hostKey.describe("Public SSH host key of the bastion, as for hosts."),
         })
           .optional()

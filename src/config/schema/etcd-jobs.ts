@@ -77,7 +77,7 @@ export const etcdBackup = mapping({
 
 /** Defragmentation of etcd's members. */
 export const etcdMaintenance = mapping({
-  enabled: flag().default(true).describe("Whether it is enabled."),
+  enabled: flag().default(true).describe("Whether the members are defragmented on a schedule."),
   schedule: schedule("41 * * * *").describe("Schedule in cron format."),
   timeZone: timeZone.describe("Time zone of the schedule."),
   quotaPercent: integer(1, 100, 80)
@@ -89,7 +89,7 @@ export const etcdMaintenance = mapping({
 
 /** A scheduled test that the latest archive can be restored. */
 export const restoreDrill = mapping({
-  enabled: flag().default(true).describe("Whether it is enabled."),
+  enabled: flag().default(true).describe("Whether the test restore runs."),
   schedule: schedule("47 3 * * *").describe("Schedule in cron format."),
   timeZone: timeZone.describe("Time zone of the schedule."),
   memoryMiB: memory(128, 65_536, 1024)

@@ -1,6 +1,17 @@
 import { parts } from "../../plan/catalog/index.ts";
 import { alertmanagerSchema } from "./alertmanager.ts";
-import { certificate, cpuMillis, enabled, file, httpUrl, memoryMiB, reached, secret, storageGiB } from "./part-keys.ts";
+import {
+  certificate,
+  cpuMillis,
+  enabled,
+  enabledForAlerts,
+  file,
+  httpUrl,
+  memoryMiB,
+  reached,
+  secret,
+  storageGiB,
+} from "./part-keys.ts";
 import { existingMonitoring } from "./existing-monitoring.ts";
 import { prometheusSchema } from "./prometheus.ts";
 import { expose, outbound } from "./services.ts";
@@ -52,7 +63,9 @@ const grafana = mapping({
 const dashboards = mapping({
   enabled: flag()
     .optional()
-    .describe("Default: true if the stack has Prometheus but not Grafana or its image, and builds images."),
+    .describe(
+      "Whether the stack has the page of dashboards. Default: true with platform owned, if the stack has Prometheus but not Grafana or its image, and builds images.",
+    ),
   ...reached,
   cpuMillis: cpuMillis(parts.dashboards.defaults),
   memoryMiB: memoryMiB(32, parts.dashboards.defaults),
@@ -129,7 +142,9 @@ const collector = mapping({
     .prefault({})
     .describe("Collector that receives traces, logs and metrics from applications."),
   agent: mapping({
-    enabled,
+    enabled: enabled.describe(
+      "Whether the stack has the log agent. Default: true with platform owned and a log store.",
+    ),
     cpuMillis: cpuMillis(parts.logAgent.defaults),
     memoryMiB: memoryMiB(64, parts.logAgent.defaults),
   })
@@ -212,7 +227,7 @@ export const monitoringSchema = mapping({
   grafana: grafana.prefault({}).describe("Dashboards, logs and traces in Grafana."),
   dashboards: dashboards.prefault({}).describe("Grafana's dashboards without Grafana."),
   kubeStateMetrics: mapping({
-    enabled,
+    enabled: enabledForAlerts,
     cpuMillis: cpuMillis(parts.kubeStateMetrics.defaults),
     memoryMiB: memoryMiB(32, parts.kubeStateMetrics.defaults).describe(
       "Memory request and limit in MiB. Default: derived from the number of pods, at least 128.",

@@ -33,7 +33,9 @@ export const namespacesSchema = mapping({
     ),
   appsPrivileged: label("a namespace", "apps-privileged")
     .optional()
-    .describe("The same for podSecurity: privileged. Default: that of apps with -privileged."),
+    .describe(
+      "Namespace of the services and jobs with podSecurity: privileged. Default: that of apps with -privileged.",
+    ),
   monitoring: label("a namespace", "monitoring")
     .default("monitoring")
     .describe("Namespace of Prometheus, Alertmanager, Grafana and the other monitoring components."),

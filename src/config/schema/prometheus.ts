@@ -29,7 +29,7 @@ export const scrape = mapping({
   targets: list(hostPort, "addresses, host:port").optional().describe("Addresses inside or outside the cluster."),
   pods: mapping({
     namespace: text("a namespace", "databases", dnsName, 63).describe("Namespace of the pods."),
-    labels: strings("labels of the pods").optional().describe("Default: all pods."),
+    labels: strings("labels of the pods").optional().describe("Labels of the pods. Default: all pods."),
     port: integer(1, 65535, 9187).describe("Port of the metrics."),
   })
     .optional()

@@ -40,7 +40,7 @@ export const sections = {
       "ID of the repository that manages the stack; the first `up` writes it to Pulumi.yaml: [docs/reference/engines.md](docs/reference/engines.md#stack-ownership).",
     ),
   platform: platformSchema.describe(
-    "`owned`: the stack configures the whole cluster. `shared`: it creates nothing outside its own namespaces.",
+    "With `owned`, the stack configures the whole cluster. With `shared`, it creates nothing outside its own namespaces.",
   ),
   images: imagesSchema.describe(
     "Registry for the stack's images, mirror for all others, images to build, trusted registries.",

@@ -27,10 +27,12 @@ export const securitySchema = mapping({
     .prefault({})
     .describe("ResourceQuotas. Default: derived from the stack's services, with headroom for a rollout."),
   containerLimits: mapping({
-    memoryMiB: memory(16, 1_000_000_000, 1024).optional().describe("Memory. Default: 1024; before edition 2: 256."),
+    memoryMiB: memory(16, 1_000_000_000, 1024)
+      .optional()
+      .describe("Memory limit in MiB. Default: 1024; before edition 2: 256."),
     ephemeralMiB: memory(16, 1_000_000_000, 2048)
       .optional()
-      .describe("Ephemeral storage. Default: 2048; before edition 2: 256."),
+      .describe("Ephemeral storage limit in MiB. Default: 2048; before edition 2: 256."),
   })
     .prefault({})
     .describe("Limits of containers without their own, such as those of most manifests."),

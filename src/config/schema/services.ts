@@ -83,7 +83,7 @@ export const call = (name: ReturnType<typeof label>) =>
   textOr(
     text("the name of a service, or of a Service in another namespace", "svcb or redis.data:6379", callee, 150),
     mapping({
-      service: name.optional().describe("Required without namespace."),
+      service: name.optional().describe("Service that is called. Required without namespace."),
       methods: methodList.optional().describe("Allowed HTTP methods, enforced by a mesh. Default: all."),
       paths: pathList
         .optional()

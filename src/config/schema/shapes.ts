@@ -219,9 +219,9 @@ export const variable = forms(
 /** A valid name in Kubernetes, which accepts more than a shell. */
 const variableName = text("the name of an environment variable", "LOG_LEVEL", /^[A-Za-z_.-][A-Za-z0-9_.-]*$/, 253);
 const namedVariable = mapping({
-  name: variableName,
-  value: z.union([z.string(), z.number(), z.boolean()]).optional(),
-  valueFrom: fields.optional(),
+  name: variableName.describe("Name of the variable."),
+  value: z.union([z.string(), z.number(), z.boolean()]).optional().describe("Value of the variable."),
+  valueFrom: fields.optional().describe("Source of the value, as in Kubernetes."),
 });
 /** Environment of a process. */
 export const processEnvironment = () =>

@@ -109,7 +109,7 @@ export function reportDropped({ name, keys, image }: Service, report: Report): v
     else if (!needless.has(key) && !carried.has(key))
       report(
         name,
-        "{} is skipped, as it has no equivalent; see pod and container in docs/reference/configuration.md",
+        "{} is skipped, as it has no equivalent; see pod and container in docs/reference/configuration/services.md",
         key,
       );
   }
