@@ -22,6 +22,7 @@ base.yaml: |
       web: { image: ghcr.io/example/web:1.4.2, port: 8000 }
       api: { image: ghcr.io/example/api:1.4.2, port: 8000 }
       debug: { like: api }
+dashboards/orders.json: '{ "uid": "orders", "title": "Orders", "schemaVersion": 39, "panels": [] }'
 argocd.yaml: "{ apiVersion: v1, kind: ConfigMap, metadata: { name: argocd-cm } }"
 k8s/reports/service.yaml: |
   { apiVersion: v1, kind: Service, metadata: { name: reports-db }, spec: { selector: { app: reports-db }, ports: [{ port: 5432 }] } }
