@@ -66,7 +66,7 @@ test("a fork with a running stack moves to the package by the page's commands, a
   const before = await uids();
   expect(Object.keys(before).length).toBeGreaterThan(20);
 
-  const [, page = ""] = readFileSync(join(projectRoot, "docs/start/install.md"), "utf8").split(
+  const [, page = ""] = readFileSync(join(projectRoot, "docs/upgrading-forks.md"), "utf8").split(
     "## Move a fork to the package",
   );
   fork.env = { RELEASE: release, ARCHIVE: await packageArchive(), STACK: stack.name };
