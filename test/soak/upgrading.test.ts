@@ -44,13 +44,15 @@ function podTemplates(directory: string): Map<string, unknown> {
 /** Renders a stack file of a release with its code and with today's. @returns what restarts, with `services` for the user's own */
 async function restartsOf(checkout: string, stack: string, file: string): Promise<string[]> {
   const document = parseDocument(readFileSync(file, "utf8"));
-  // Istio's charts would have to be downloaded.
+  // The charts of Istio and cert-manager would have to be downloaded.
   if (document.getIn(["config", "quorum:mesh", "mode"]) === "install") {
     document.setIn(["config", "quorum:mesh", "mode"], "existing");
-    document.deleteIn(["config", "quorum:mesh", "kiali"]);
-    document.deleteIn(["config", "quorum:mesh", "external", "bank", "gateway"]);
-    writeFileSync(file, document.toString());
   }
+  for (const key of ["mesh.kiali", "mesh.external.bank.gateway", "ingress.acme"]) {
+    const path = `config.quorum:${key}`.split(".");
+    if (document.hasIn(path)) document.deleteIn(path);
+  }
+  writeFileSync(file, document.toString());
   const render = async (cwd: string, name: string): Promise<Map<string, unknown>> => {
     const out = join(checkout, `${stack}-${name}`);
     const main = existsSync(join(cwd, "engine/cli.ts")) ? "engine/cli.ts" : "src/cli/main.ts";
