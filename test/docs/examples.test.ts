@@ -10,6 +10,7 @@
  *     <!-- example: previous at=services.db -->   the block has only the keys below quorum:services.db
  *
  * If an example refers to a file, add it to examples/files.yaml. Every other YAML block must match `otherFormats` of examples/blocks.ts.
+ * An example that is no whole file and does not concern the monitoring is rendered without it, to save time.
  * Helm is a stand-in, so the values of charts are not checked. `QUORUM_PAGES=docs/apps` selects pages by the start of their path.
  */
 import { globSync, readFileSync } from "node:fs";

@@ -102,10 +102,15 @@ function compose(block: string, words: readonly string[], earlier: readonly Exam
   const reset = (layer: unknown): Mapping =>
     valueAt(layer, ["quorum:controlPlane", "mode"]) === undefined ? {} : { "quorum:controlPlane": null };
   const base = mergeLayers([...layers.flatMap((layer) => [reset(layer), layer]), reset(own)]);
+  // The monitoring is most of the time of a render.
+  const isMonitored = /quorum:monitoring|monitoring\/|"(scrape|canary|kiali)"/.test(
+    JSON.stringify([layers.slice(1), own]),
+  );
+  const rendered = isMonitored ? base : { ...base, "quorum:monitoring": { prometheus: { enabled: false } } };
   return {
     files: {
       "example.yaml": text.replace(/^config:.*\n/m, "$&  quorum:extends: example-base.yaml\n"),
-      "example-base.yaml": stringify({ config: base }, { compat: "yaml-1.1" }),
+      "example-base.yaml": stringify({ config: rendered }, { compat: "yaml-1.1" }),
     },
     sections: mergeLayers([base, own]),
   };
