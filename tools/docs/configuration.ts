@@ -143,7 +143,7 @@ function partText(part: Part, page: Page, other: Page | undefined): string {
   const nameOf = (key: Key): string =>
     key.mappings.length > 0 ? `[\`${key.name}\`](${linksOf(key)[0]})` : `\`${key.name}\``;
   const paths = page.parts.filter((each) => isSame(each.mapping, mapping)).map(({ path }) => `\`${path}\``);
-  const condition = mapping.hasOtherForms === true ? ", if you write it as a mapping" : "";
+  const condition = mapping.hasOtherForms === true ? ", if the value is a mapping" : "";
   const own = mapping.keys.filter((key) => !shared.includes(key)).map((key) => `- ${nameOf(key)}${escape(key.text)}`);
   const blocks = [
     `${depth > 1 ? "###" : "##"} ${heading}`,
