@@ -49,7 +49,8 @@ function problemsOf(issue: z.core.$ZodIssue, inspection: Inspection): Problem[] 
   }
   const { rule, fix } = detailsOf(issue);
   if (actual === undefined) return [problemAt(key, { value: null, rule, fix })];
-  const isHidden = isSecret(key) || path.some((part) => secretParts.test(part));
+  const isConfigPath = path.at(-3) === "config" && path.at(-1) === "file" && issue.code === "custom";
+  const isHidden = isSecret(key) || (!isConfigPath && path.some((part) => secretParts.test(part)));
   const intended = typeof actual === "string" && !isHidden ? otherValue(key, actual) : undefined;
   const betterFix = isQuotedNumber(issue, actual) ? "remove its quotes" : intended;
   return [problemAt(key, { value: isHidden ? hiddenValue : show(actual), rule, fix: betterFix ?? fix })];

@@ -299,3 +299,9 @@ it("a file that is not UTF-8 is reported with the line", () => {
     expect.stringMatching(/site\.conf.*that one is not valid UTF-8 from line 2 on; save it as UTF-8$/),
   ]);
 });
+
+it("a missing file is reported with its path, and with the directory that it is relative to", () => {
+  expect(problemsOf(() => config({ config: { "/app/site.conf": { file: "conf/gone.conf" } } }))).toEqual([
+    expect.stringMatching(/is "conf\/gone\.conf", .*relative to Pulumi\.yaml, and there is no such file/),
+  ]);
+});

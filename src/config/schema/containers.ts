@@ -288,11 +288,11 @@ export const processKeys = {
     .default({})
     .describe("Labels of the workload and its pods."),
   annotations: annotations.default({}).describe("Annotations of the workload and its pods."),
-  command: words("the command")
+  command: words()
     .min(1, { error: "at least one argument; remove it to run the image's own command" })
     .optional()
     .describe("Replaces the image's entrypoint. Default: the image's own."),
-  args: words("the arguments").optional().describe("Arguments of the command. Default: the image's own."),
+  args: words().optional().describe("Arguments of the command. Default: the image's own."),
   env: processEnvironment()
     .default({})
     .describe(

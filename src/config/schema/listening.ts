@@ -97,7 +97,7 @@ const detailedProbes = mapping({
     .optional()
     .describe("Port of the probes: a number, or a name of `ports`. Default: the main port."),
   scheme: choice(["HTTP", "HTTPS"]).optional().describe("Protocol of HTTP probes."),
-  command: words("the command")
+  command: words()
     .min(1, { error: "at least one argument; remove it to probe a port" })
     .optional()
     .describe("Command in the container, instead of a path; exit code 0 means healthy."),

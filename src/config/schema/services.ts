@@ -209,7 +209,7 @@ const version = mapping({
   gracePeriodSeconds: integer(10, 3600, 30)
     .optional()
     .register(aliases, { names: ["terminationGracePeriodSeconds"] })
-    .describe("Time from SIGTERM until the process is killed."),
+    .describe("Time from the deletion of a pod until its process is killed."),
   config: processKeys.config.describe("Overrides single files of the service."),
   volumes: processKeys.volumes.describe(
     "Overrides volumes of the service, by name; only sources without a claim, such as emptyDir.",
@@ -328,6 +328,6 @@ export const serviceSchema = mapping({
   gracePeriodSeconds: integer(10, 3600, 30)
     .default(podGraceSeconds)
     .register(aliases, { names: ["terminationGracePeriodSeconds"] })
-    .describe("Time from SIGTERM until the process is killed."),
+    .describe("Time from the deletion of a pod until its process is killed."),
   ...podFields,
 });

@@ -228,9 +228,9 @@ export const processEnvironment = () =>
   alsoWrittenAs(named(variableName, variable, "environment variables"), {
     forms: [z.array(z.union([z.string().regex(/=/), namedVariable]))],
   });
-const filePath = "the path of a file, relative to the project";
+const filePath = "the path of a file, relative to Pulumi.yaml";
 function tryReadFile(file: string): { readonly text?: string | undefined; readonly fault: string } {
-  const fault = "it does not exist; use an existing one";
+  const fault = "there is no such file; correct the path";
   try {
     return { text: fileText(file), fault };
   } catch (error) {
@@ -253,7 +253,7 @@ export const files = () =>
       mapping({ file: text(filePath, "site.conf").describe("Path of the file.") }).transform(({ file }, { issues }) => {
         const found = tryReadFile(file);
         if (found.text !== undefined) return found.text;
-        const message = `${filePath}, but ${found.fault}`;
+        const message = `${filePath}, and ${found.fault}`;
         issues.push({ code: "custom", input: file, path: ["file"], message });
         return z.NEVER;
       }),
@@ -261,8 +261,8 @@ export const files = () =>
     "files: name to text",
   );
 /** Arguments of a command. */
-export const words = (what: string) =>
-  z.array(text(`an argument of ${what}`, "perl", /^[^\0]*$/, 65_536), {
+export const words = () =>
+  z.array(text("an argument", "perl", /^[^\0]*$/, 65_536), {
     error: ({ input }) =>
       `a list of arguments; write ${typeof input === "string" ? `[${input.trim().split(/\s+/).join(", ")}]` : "each after a dash"}`,
   });
