@@ -190,7 +190,7 @@ async function emptyCluster(own: OwnHosts): Promise<void> {
   await own.kubectl(["apply", "--filename", "-"], storage);
 }
 
-it.concurrent("the tutorial's stack pages for the same, and for a deleted Ingress", async ({ onTestFinished }) => {
+it.concurrent("the guide's stack pages for the same, and for a deleted Ingress", async ({ onTestFinished }) => {
   const images = ["local-path-provisioner", "busybox", "traefik", policyEnforcer];
   const own = await OwnHosts.make(
     { name: "provider", hosts: { "provider-1": "10.210.0.88" }, images, enforcePolicies: true },
@@ -207,7 +207,7 @@ it.concurrent("the tutorial's stack pages for the same, and for a deleted Ingres
 
   writeFileSync(
     file,
-    /^```yaml\n([^]*?)^```/m.exec(readFileSync(join(packageRoot, "docs/start/tutorial.md"), "utf8"))?.[1] ?? "",
+    /^```yaml\n([^]*?)^```/m.exec(readFileSync(join(packageRoot, "docs/guides/managed-cluster.md"), "utf8"))?.[1] ?? "",
   );
   const stack = new WatchedStack("hello", file, own.kubeconfig, { apps: "apps", monitoring: "monitoring" });
   const small = { resources: { cpuMillis: 10 } };

@@ -1,195 +1,92 @@
-import { once } from "node:events";
-import { cpSync, readFileSync } from "node:fs";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
+import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterAll, beforeAll, expect, onTestFailed, onTestFinished, test } from "vitest";
-import { certManagerModuleChart } from "../../src/local/charts.ts";
-import { localImageLocation } from "../../src/local/local-images.ts";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { parse, parseDocument } from "yaml";
 import { binaryPath } from "../../src/local/toolchain/index.ts";
-import { certManagerImages } from "../../src/plan/ingress/index.ts";
 import { packageRoot } from "../../src/system/paths.ts";
-import { run } from "../../src/system/run.ts";
-import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
 import { ensureCondaImages } from "../e2e/support/official-images/conda-images.ts";
-import { officialImages } from "../e2e/support/official-images/definitions.ts";
-import { OwnHosts } from "../e2e/support/own-hosts.ts";
-import { eventually, succeed } from "../e2e/support/quorum.ts";
-import { file, Internet, internet as sites, router, withRouter } from "../e2e/support/rented/internet.ts";
-import { packageArchive } from "../support/package-archive.ts";
-import { smallApp, UserRepository } from "../support/user-repository.ts";
+import { kubectl } from "../e2e/support/quorum.ts";
+import { ExampleUser } from "./support/example-user.ts";
+import { RealCli } from "./support/real-engine/real-cli.ts";
 
-/** All that differs from the pages. The test provides their contexts and their DNS name as written. */
-const substitutions = (): [string | RegExp, string][] => [
-  // The user's own.
-  ["registry.example.com", "localhost:5000"],
-  ["https://hooks.slack.com", "http://hooks.example.com"],
-  // Not reachable from here. With this mirror, `up` skips the images that it lacks, such as Grafana's and Loki's.
-  ["quorum:images: {", "$& mirror: localhost:5000,"],
-  [/nginx:[\d.]+/g, `nginx:${officialImages.nginx.tag}`],
-  ["acme: {", `$& server: "https://acme.example.com:14000/dir", caCertificate: ${JSON.stringify(siteCa())},`],
-];
-const siteCa = () => readFileSync(file("site.crt"), "utf8");
+/** Follows the tutorial and the README on the local cluster, and compares what they show with the real output. */
+const blocksOf = (page: string) =>
+  [...readFileSync(join(packageRoot, page), "utf8").matchAll(/^```(\w+)\n([^]*?)^```/gm)].map(
+    ([, language = "", text = ""]) => ({ language, text }),
+  );
+const [install, ...steps] = blocksOf("docs/start/tutorial.md");
+const inReadme = (part: string) =>
+  blocksOf("README.md").find(({ text }) => text.includes(part))?.text ?? expect.fail(part);
+const stackFile = "Pulumi.dev.yaml";
+let user: ExampleUser;
 
-/** A page's code blocks in one language. */
-function blocksOf(page: string, language: string): string[] {
-  const written = readFileSync(join(packageRoot, page), "utf8");
-  const text = substitutions().reduce((all, [from, to]) => all.replaceAll(from, to), written);
-  return [...text.matchAll(/^```(\w+)\n([^]*?)^```/gm)].flatMap(([, of, block = ""]) => (of === language ? block : []));
+/** Durations, commits and the widths of columns differ from run to run. */
+function expectShown(output: string, shown: string): void {
+  const stable = (text: string) => text.replaceAll(/\d+ (s|min)\b|\([\da-f]{7}\S*\)/g, "").replaceAll(/ +/g, " ");
+  for (const line of shown.split("\n")) if (line !== "…") expect(stable(output)).toContain(stable(line).trim());
 }
 
-const [host, address] = ["tutorial-1", "10.210.0.87"];
-const uplink = { router: "10.211.9.1", host: "10.211.9.2", loadBalancer: "10.211.10.1" };
-const stackFile = "Pulumi.dev.yaml";
-const internet = new Internet();
-/** Keeps the user's commands from every outside host, except for npm's registry. */
-const closedProxy = createServer((_, response) => response.writeHead(502).end()).on("connect", (_, socket) =>
-  socket.on("error", () => undefined).end("HTTP/1.1 502 No\r\n\r\n"),
-);
-let own: OwnHosts;
-
-const kubectl = (args: string, ...more: string[]) => own.kubectl([...args.split(" "), ...more]);
-/** A client on the internet that trusts only Pebble. */
-function curl(url: string): Promise<string> {
-  const trust = ["--cacert", file("pebble.crt"), "--capath", "/nonexistent"];
-  return run("nsenter", withRouter("curl", "-fsS", "--noproxy", "*", "--max-time", "5", ...trust, url));
+async function deleteStack(): Promise<void> {
+  await user.tryShell("npx quorum down --yes");
+  await kubectl(["delete", "namespace", "hello-dev", "hello-dev-monitoring", "--ignore-not-found"]);
+  await user.tryShell("npx quorum down --yes");
 }
 
 beforeAll(async () => {
-  await once(closedProxy.listen(0, "127.0.0.1"), "listening");
-  const images = ["local-path-provisioner", "busybox", "node", "traefik", ...certManagerImages];
-  own = await OwnHosts.make({ name: "tutorial", hosts: { [host]: address }, images }, console.log);
-  await certManagerModuleChart();
-  await internet.start();
-  await internet.startAccounts();
-  for (const line of [
-    `${router} link add tutorial type veth peer name uplink netns quorum-${host}`,
-    `${router} link set tutorial up`,
-    `${host} link set uplink up`,
-    `${router} address add ${uplink.router}/24 dev tutorial`,
-    `${host} address add ${uplink.host}/24 dev uplink`,
-    `${router} route add ${uplink.loadBalancer} via ${uplink.host}`,
-    `${host} route add 10.211.0.0/16 via ${uplink.router}`,
-  ])
-    await run("ip", `-n quorum-${line}`.split(" "));
-  await own.ssh(host, `echo nameserver ${sites} >/etc/resolv.conf`);
-  // This leaves an empty cluster, which does not enforce NetworkPolicies.
-  await own.up();
-  await succeed(["down", "--yes", ...own.flags()]);
-  const storage = readFileSync(join(packageRoot, "test/fixtures/kind-storage.yaml"), "utf8")
-    .replace(/\S+local-path-provisioner:v1/, localImageLocation("local-path-provisioner").reference)
-    .replace(/\S+local-path-helper:v1/, localImageLocation("busybox").reference);
-  await own.kubectl(["apply", "--filename", "-"], storage);
+  user = await ExampleUser.install(install?.text ?? "");
+  // A new image is built in each run, whatever the registry has.
+  await user.shell(`echo "// ${Date.now()}" >> ../server.mjs`);
 });
 
 afterAll(async () => {
-  closedProxy.close();
-  await internet.stop();
-  await own.remove();
+  await user.tryShell("npx quorum local reset");
+  user.remove();
 });
 
-/** A new directory with the archive that `install` names, and a terminal in it. */
-async function newUser(name: string, context: string, install: string, files: Record<string, string>) {
-  const project = new UserRepository(name, files);
-  const kubeconfig = join(project.directory, "../kubeconfig");
-  const proxy = `http://127.0.0.1:${(closedProxy.address() as AddressInfo).port}`;
-  const direct = `${address},localhost,${new URL(await project.shell("npm config get registry")).hostname}`;
-  project.env = {
-    ...{ HTTPS_PROXY: proxy, https_proxy: proxy, NO_PROXY: direct, no_proxy: direct },
-    KUBECONFIG: kubeconfig,
-    PATH: `${dirname(binaryPath("kubernetes", "kubectl"))}:${process.env["PATH"] ?? ""}`,
-    // No daemon answers there, so quorum starts its own, which is behind the proxy too.
-    DOCKER_HOST: `unix://${project.directory}/no.sock`,
-    // npx must not download another package of that name.
-    npm_config_yes: "false",
-  };
-  onTestFinished(async () => {
-    await project.tryShell("npx quorum local reset");
-    project.remove();
-  });
-  cpSync(await packageArchive(), join(project.directory, /\S+\.tgz/.exec(install)?.[0] ?? ""));
-  cpSync(own.kubeconfig, kubeconfig);
-  await project.shell(`kubectl config rename-context "$(kubectl config current-context)" ${context}`);
-
-  const type = async (lines: string) => {
-    for (const [, variable = "", value] of lines.matchAll(/^export (\w+)=(\S+)/gm)) project.env[variable] = value;
-    // `bash -e` alone ignores a failure before `&&`.
-    const output = await project.shell(`exec 2>&1\n${lines.trim().replaceAll(/^.+$/gm, "{ $&\n} || exit")}`);
-    console.log(`$ ${lines}\n${output}`);
-    return output;
-  };
-  const edit = (from: RegExp, to: string) => {
-    expect(project.read(stackFile)).toMatch(from);
-    project.write({ [stackFile]: project.read(stackFile).replace(from, to) });
-  };
-  return { project, type, edit };
-}
-
-async function printLogs(): Promise<void> {
-  console.error(internet.notifications.join("\n"), readFileSync(file("internet.log"), "utf8"));
-  for (const of of [
-    "cert-manager deployment/cert-manager",
-    "ingress deployment/traefik",
-    "monitoring alertmanager-0",
-  ]) {
-    const { stdout, stderr } = await own.tryKubectl(`logs --tail 100 --namespace ${of}`.split(" "));
-    console.error(`${of}\n${stdout}${stderr}`);
+test("the tutorial deploys, changes, breaks and rolls back the app", async () => {
+  onTestFinished(deleteStack);
+  let output = "";
+  for (const { language, text } of steps) {
+    if (language === "sh") output = await user.type(text, text.includes("throw") ? 1 : 0);
+    else if (language === "text") expectShown(output, text);
+    else user.write({ [stackFile]: user.read(stackFile).replace(/( +)image: hello\n/, `$&$1${text}`) });
   }
-}
-
-test("the tutorial leads from a Dockerfile to HTTPS and a first alert", async () => {
-  onTestFailed(printLogs);
-  const page = "docs/start/tutorial.md";
-  const [Dockerfile = ""] = blocksOf(page, "dockerfile");
-  const [create = "", deploy = "", secure = "", notify = "", ...otherCommands] = blocksOf(page, "sh");
-  const [stack = "", ingress = "", ...otherFiles] = blocksOf(page, "yaml");
-  expect([...otherCommands, ...otherFiles]).toEqual([]);
-  const { project, type, edit } = await newUser("hello", "my-cluster", create, { Dockerfile });
-  const inSlack = (text: string) =>
-    expect.poll(() => internet.notifications.join("\n"), { timeout: 420_000, interval: 1000 }).toContain(text);
-
-  await type(create);
-  expect(project.read(stackFile)).toContain("quorum:platform: shared");
-  project.write({ [stackFile]: stack });
-  expect(await type(deploy)).toMatch(/^traefik +LoadBalancer/m);
-  // The provider's part: the router sends this address to the host, where kube-proxy accepts it.
-  const status = { loadBalancer: { ingress: [{ ip: uplink.loadBalancer, ipMode: "VIP" }] } };
-  await kubectl("patch service traefik -n ingress --subresource status --type merge -p", JSON.stringify({ status }));
-  internet.setRecords({ "hello.example.com": [uplink.loadBalancer] });
-  expect(await eventually("HTTP", 60, () => curl("http://hello.example.com"))).toBe("hello");
-
-  edit(/(?<= )ingress: .*\n/, ingress);
-  expect(await type(secure)).toContain("https://hello.example.com");
-  expect(await eventually("HTTPS", 30, () => curl("https://hello.example.com"))).toBe("hello");
-
-  await type(notify);
-  await inSlack("CRITICAL TestNotification");
-  await inSlack("RESOLVED TestNotification");
-
-  await type("npx quorum down");
-  await expect(curl("https://hello.example.com")).rejects.toThrow();
-  expect(await kubectl("get deployments,statefulsets,daemonsets -A -l quorum.dev/stack=dev -o name")).toBe("");
-  expect(await kubectl("get pvc -n monitoring -o name")).toContain("prometheus");
+  expect(output).toMatch(/[1-9]\d* deleted/);
+  expect(await user.shell("git status --porcelain")).toBe("");
 });
 
-test("the README's stack file runs, and its diff refuses a renamed volume", async () => {
-  // What the tutorial has left, also if it failed.
-  await kubectl("delete validatingadmissionpolicybindings -l quorum.dev/stack=dev");
-  await kubectl("delete namespace apps monitoring quorum-system --ignore-not-found --timeout 180s");
-  await ensureOfficialImages(["nginx"], console.log);
+test("the README deploys the app with a database, moves it to Pulumi, and refuses a renamed volume", async () => {
+  const cli = new RealCli();
+  onTestFinished(() => deleteStack().finally(() => cli.stop()));
+  expect(inReadme("install-in").replace(/ +#.*/, "")).toBe(install?.text);
+  await user.shell(`rm ${stackFile} cluster.dev.yaml && echo // >> ../server.mjs`);
+  expectShown(await user.type(inReadme("npx quorum init ")), inReadme("urls.hello"));
+
   await ensureCondaImages(["postgres:18"], console.log);
-  const [stack = "", commands = "", report = ""] = ["yaml", "sh", "text"].map((of) => blocksOf("README.md", of)[0]);
-  const files = { ...smallApp("hello", 8080), [stackFile]: stack };
-  const { project, type, edit } = await newUser("shop", "kind-kind", commands, files);
+  const document = parseDocument(user.read(stackFile));
+  const add = (path: string[], value: unknown): void => {
+    if (!document.hasIn(path)) document.setIn(path, value);
+    else if (typeof value !== "object" || value === null) expect(document.getIn(path)).toBe(value);
+    else for (const [key, inner] of Object.entries(value)) add([...path, key], inner);
+  };
+  add([], parse(inReadme("config:")));
+  user.write({ [stackFile]: document.toString() });
+  await user.type("npx quorum up\nnpx quorum exec db -- psql -U postgres -c 'CREATE TABLE t AS SELECT 42'");
 
-  await type(`git init\n${commands}git add . && git commit -m Deploy`);
-  expect(await kubectl("exec -n apps deployment/web -- curl -fsS 127.0.0.1")).toContain("nginx");
-  const query = 'PGPASSWORD="$POSTGRES_PASSWORD" psql -h 127.0.0.1 -U postgres -Atc "select 6 * 7"';
-  expect(await eventually("PostgreSQL", 30, () => kubectl("exec -n apps deployment/db -- sh -c", query))).toBe("42\n");
-  await kubectl("wait -n monitoring pod/prometheus-0 --for condition=Ready --timeout 0");
+  await cli.start();
+  const PATH = `${dirname(binaryPath("kubernetes", "kubectl"))}:${cli.env["PATH"] ?? ""}`;
+  // The last variable answers the question that `pulumi up` asks on a terminal.
+  user.env = {
+    ...cli.env,
+    PATH,
+    PULUMI_BACKEND_URL: `file://${user.directory}/.quorum`,
+    PULUMI_SKIP_CONFIRMATIONS: "true",
+  };
+  expect((await user.type(inReadme("pulumi up"))).trim().split("\n").at(-1)).toContain("http://127.0.0.1:8080");
+  expect(await user.shell("curl -fsS http://127.0.0.1:8080")).toBe("Hello, world!\n");
+  expect(await user.shell("npx quorum exec db -- psql -U postgres -Atc 'TABLE t'")).toBe("42\n");
 
-  edit(/\{ data:/, "{ pgdata:");
-  const { code, stdout, stderr } = await project.tryShell("KUBECONFIG=/nonexistent npx quorum diff --base HEAD");
-  expect(code, stdout + stderr).toBe(3);
-  for (const line of report.split("\n")) expect(stdout).toContain(line.trim());
+  await user.shell(`git add --all && git commit --message Database && sed -i 's/ data:/ pgdata:/' ${stackFile}`);
+  expectShown(await user.type("npx quorum diff --base HEAD", 3), inReadme("Data may be lost"));
+  await user.shell("git restore .");
 });

@@ -27,7 +27,7 @@ export class UserRepository {
 
   constructor(name: string, files: Readonly<Record<string, string>> = {}) {
     this.directory = join(realpathSync(mkdtempSync(join(tmpdir(), "user-"))), name);
-    mkdirSync(join(this.directory));
+    mkdirSync(this.directory, { recursive: true });
     this.write(files);
   }
 
