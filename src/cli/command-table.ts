@@ -545,7 +545,11 @@ export const commands: Readonly<Record<string, Command>> = {
       stop: { summary: "stop all hosts, and keep their disks", options: [], ignores: ["stack", "json", "arguments"] },
       status: { summary: "list all hosts and daemons", options: ["json"], ignores: ["stack", "arguments"] },
       remove: { summary: "delete a stack's hosts and disks", options: ["stack"], ignores: ["json"] },
-      reset: { summary: "delete all hosts, networks, disks and daemons", options: ["stack"], ignores: ["json"] },
+      reset: {
+        summary: "delete this project's hosts, networks, disks and daemons",
+        options: ["stack"],
+        ignores: ["json"],
+      },
     },
     load: async () => (await import("./commands/local.ts")).main,
   },

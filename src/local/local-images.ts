@@ -178,6 +178,10 @@ export async function ensureImages(
     } else partsOf([name], catalog).forEach(partNotNeeded);
     added++;
     verboseOnly(log)(`  image ${repository}:${tag} ${how} in ${Math.round((Date.now() - started) / 1000)} s`);
+  }).catch((error: unknown) => {
+    // A deployment continues without an optional image.
+    dropTask(task.id);
+    throw error;
   });
   if (added === 0) dropTask(task.id);
   else reportTask({ ...task, state: "done", text: `${names.length - unavailable.size} in the local registry` });

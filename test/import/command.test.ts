@@ -242,7 +242,7 @@ it("uses the checkout's local cluster and registry, and reports it", async () =>
   expect(message).toContain("using the local cluster of stack dev; select another with --context NAME");
   expect(written()).toMatchObject({
     "quorum:controlPlane": { mode: "existing", context: "admin@dev", kubeconfig },
-    "quorum:images": { registry, mirror: registry },
+    "quorum:images": { registry, mirror: registry, digests: "allowed" },
     "quorum:services": { app: { resources: { cpuMillis: 20 } } },
     "quorum:monitoring": { prometheus: { memoryMiB: 256, storageGiB: 2 }, dashboards: { enabled: true } },
     "quorum:namespaces": { apps: stack },

@@ -49,7 +49,9 @@ export function withCluster(sections: Readonly<Record<string, unknown>>, choice:
   const builds = isBuilding || "dashboards" in monitoring;
   // Nodes that load images from Docker never ask this registry, but it is part of the images' names.
   const registry = choice.registry ?? (builds ? "localhost:5000" : undefined);
-  const section = { ...withoutEmptyFields({ registry, mirror }), ...withPlatform(mapOf(images), choice) };
+  // `up` pins no copy in the local registry, so it would refuse the first such image that the user adds.
+  const digests = isLocal && choice.controlPlane === undefined ? "allowed" : undefined;
+  const section = { ...withoutEmptyFields({ registry, mirror, digests }), ...withPlatform(mapOf(images), choice) };
   return {
     controlPlane: choice.controlPlane ?? withoutEmptyFields({ mode: "existing", context, kubeconfig }),
     ...(choice.controlPlane === undefined && { platform: "shared" }),
