@@ -98,9 +98,9 @@ describe("a control plane that grows from one host to five, and shrinks to one",
   test("two leave the file: up alone keeps them, and says so", async () => {
     edit([one, two, three]);
     const { stdout } = await underWrites(own, "up", () => own.up());
-    // Only the stack's outputs follow it.
+    // Only the stack's outputs follow it, after a first backup of etcd with the fewer hosts.
     expect(stdout).toMatch(
-      /run `npx quorum control-plane resize` afterwards:(\n- size-[45]: control-plane host, but not in.*){2}(\n\S+ {2}.*)*\n$/,
+      /run `npx quorum control-plane resize` afterwards:(\n- size-[45]: control-plane host, but not in.*){2}\netcd: first backup with these settings\netcd: (stored .*|backed up)(\n\S+ {2}.*)*\n$/,
     );
     await expectPlan(own, /5 etcd members \(.*\), all healthy, 2 can fail; the file plans 3 /);
   });
