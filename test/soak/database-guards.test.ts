@@ -64,6 +64,7 @@ it("refuses them before the Pulumi CLI changes anything", { timeout: 5 * minutes
 case "$1 $2" in
   version*) echo v3.270.0 ;;
   'stack export') echo '{"deployment":{}}' ;;
+  'config --json') echo '{}' ;;
 esac`,
   );
   for (const command of ["preview", "up"])
