@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { parseDocument } from "yaml";
+import { checkedVariable } from "../../src/config/runner.ts";
 import { projectRoot } from "../../src/system/paths.ts";
 import { run } from "../../src/system/run.ts";
 import { answerAt } from "../e2e/support/quorum.ts";
@@ -10,7 +11,7 @@ import { packageArchive } from "../support/package-archive.ts";
 import { smallApp, UserRepository } from "../support/user-repository.ts";
 import { RealCli } from "./support/real-engine/real-cli.ts";
 
-/** The ways to install quorum, each in a repository of its own and with the machine's Node. test/e2e/install has npm and the archive. */
+/** The ways to install quorum, each in a repository of its own and with the machine's Node. installed-app has npm and the archive. */
 const work = mkdtempSync(join(tmpdir(), "quorum-install-"));
 afterAll(() => rmSync(work, { recursive: true, force: true }));
 
@@ -24,7 +25,7 @@ async function repository(name: string, port: number, files: Record<string, stri
   return user;
 }
 
-/** test/e2e/install deploys the monitoring. */
+/** installed-app deploys the monitoring. */
 function withoutMonitoring(user: UserRepository, file = "Pulumi.dev.yaml"): void {
   const document = parseDocument(user.read(file));
   document.setIn(["config", "quorum:storage"], { retain: false });
@@ -122,7 +123,13 @@ module.exports = () => deploy({ services: { "own-commands": { env: { DB_HOST: db
   bad.setIn(["config", "quorum:policy"], { mandatory: ["restricted-security"] });
   bad.setIn(["config", "quorum:services", "own-commands", "pod"], { hostNetwork: true });
   user.write({ "Pulumi.dev.yaml": bad.toString() });
-  const refused = await user.tryShell(`pulumi preview ${pack}`);
+  const stopped = await user.tryShell(`pulumi preview ${pack}`);
+  expect([stopped.code === 0, stopped.stdout + stopped.stderr]).toEqual([
+    false,
+    expect.stringMatching(/violates the policy.*hostNetwork/s),
+  ]);
+  // The pack only gets the objects if the program's own check has not stopped it.
+  const refused = await user.tryShell(`${checkedVariable}=1 pulumi preview ${pack}`);
   expect([refused.code === 0, refused.stdout]).toEqual([false, expect.stringMatching(/\[mandatory\].*hostNetwork/s)]);
   user.write({ "Pulumi.dev.yaml": good });
   await user.shell("pulumi destroy --yes --skip-preview --non-interactive");
@@ -130,11 +137,11 @@ module.exports = () => deploy({ services: { "own-commands": { env: { DB_HOST: db
   // A later version, in which a label of all objects has changed.
   user.env = {};
   await user.shell("git add -A && git commit --quiet -m deploy && npx --no quorum diff --base HEAD --exit-code");
-  const labels = "package/components/platform/stack-labels.js";
+  const chunks = "package/src/chunks/*.js";
   expect(readFileSync(join(projectRoot, "components/platform/stack-labels.ts"), "utf8")).toContain(
     'managed-by": "quorum"',
   );
-  await user.shell(`tar -xzf quorum-1.tgz -C .. && sed -i 's/managed-by": "quorum"/managed-by": "quorum-two"/' ../${labels}
+  await user.shell(`tar -xzf quorum-1.tgz -C .. && sed -i 's/managed-by": "quorum"/managed-by": "quorum-two"/' ../${chunks}
     (cd ../package && npm pkg set version=2.0.0 && npm pack --silent) && cp ../package/quorum-2.0.0.tgz . && npm install -D quorum-2.0.0.tgz`);
   expect(await user.shell("npx --no quorum diff --base HEAD")).toContain("quorum-two");
 });

@@ -15,7 +15,16 @@ import {
 import { packageArchive } from "../support/package-archive.ts";
 import { smallApp, UserRepository } from "../support/user-repository.ts";
 import { smallMesh } from "./support/small-sections.ts";
-import { appSource, backedUp, busybox, type Change, TeamShop, volume, type Way } from "./support/team-shop.ts";
+import {
+  appSource,
+  backedUp,
+  backupPassword,
+  busybox,
+  type Change,
+  TeamShop,
+  volume,
+  type Way,
+} from "./support/team-shop.ts";
 
 /**
  * One table of stories for each way to deploy, with the installed package, and each step in a new clone. Every story can run alone after
@@ -229,7 +238,10 @@ describe.each(ways)("$name:", (way) => {
 
   story("the first backup is verified, and fails the run if its store rejects it", async () => {
     expect(firstOutput).toContain("files/data: first backup with these settings");
-    const { code, output } = await shop.try(shop.up, { set: { "backup.password": "another password altogether" } });
+    // The run fails after its release is deployed, and later runs are refused if their clone lacks that commit.
+    await shop.push({ set: { "backup.password": "another password altogether" } });
+    const { code, output } = await shop.try(shop.up);
+    await shop.push({ set: { "backup.password": backupPassword } });
     expect(code, output).not.toBe(0);
     expect(output).toContain("the stack is deployed, but its backups do not work");
   });

@@ -59,6 +59,7 @@ export const busybox = {
 
 export const volume = { mountPath: "/data", storageGiB: 1, backup: false };
 export const backedUp = { ...volume, backup: "files" };
+export const backupPassword = "correct horse battery staple";
 
 function sectionsOf({ stack, port }: Way, repository: string): Record<string, unknown> {
   const { "current-context": context } = parse(readFileSync(kubeconfig, "utf8")) as { "current-context": string };
@@ -82,7 +83,7 @@ function sectionsOf({ stack, port }: Way, repository: string): Record<string, un
     jobs: { tick: { schedule: "0 0 1 1 *", call: "web/" } },
     mesh: { mode: "existing", proxy: resources },
     storage: { provisioner: "existing", className: "local-path", retain: false },
-    backup: { repository, password: "correct horse battery staple" },
+    backup: { repository, password: backupPassword },
     monitoring: {
       ...noMonitoring,
       prometheus: { retentionDays: 1, storageGiB: 1, memoryMiB: 256, cpuMillis: 10 },
@@ -159,6 +160,11 @@ export class TeamShop {
     if (version !== undefined) clone.write({ "app/server.cjs": appSource(version) });
     if (version !== undefined || Object.keys(set).length > 0) await commit(clone);
     return clone;
+  }
+
+  /** Pushes a change without deploying it. */
+  async push(change: Change): Promise<void> {
+    await push(await this.clone(change));
   }
 
   /** Runs a command for the stack in a new clone. If it succeeds, the change is pushed, with what the command has written. */
