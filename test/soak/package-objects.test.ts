@@ -26,12 +26,14 @@ test.each(["dev", "prod"])(
         recursive: true,
         filter: (file) => !file.includes("node_modules"),
       });
+    const program = (from: string) =>
+      readFileSync(join(root, "index.ts"), "utf8").replace("./src/program/deploy.ts", from) + writeUrns;
     copy.write({
       "Pulumi.yaml": copy.read("Pulumi.yaml").replace("main: index.ts", "main: index.js"),
-      "index.js":
-        readFileSync(join(root, "index.ts"), "utf8").replace("./src/program/deploy.ts", "quorum/stack") + writeUrns,
+      "index.js": program("quorum/stack"),
     });
     await copy.shell(`URNS=../package.urns node $QUORUM render --stack ${stack} --out ../package`);
+    copy.write({ "index.js": program(`${root}/src/program/deploy.ts`) });
     await copy.shell(
       `URNS=../checkout.urns ${process.execPath} ${root}/src/cli/main.ts render --stack ${stack} --out ../checkout`,
     );
