@@ -74,7 +74,8 @@ export async function waitForCertificates(
     const certificatesOf = (name: string) => objects.filter(({ spec }) => spec.dnsNames?.includes(name));
     const sharing = held.flatMap(certificatesOf).flatMap(({ spec }) => spec.dnsNames ?? []);
     const open = hostnames.filter((name) => !hasCertificate(objects, name) && !sharing.includes(name));
-    if (open.length === 0) return;
+    // Traefik reloads at most every two seconds, and serves its self-signed certificate until then.
+    if (open.length === 0) return round === 0 ? undefined : sleep(3000);
     if (Date.now() >= deadline) {
       const failing = objects.find(
         (item) => item.kind === "ClusterIssuer" && item.metadata.name === issuer && !isReady(item),
