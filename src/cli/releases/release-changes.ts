@@ -40,7 +40,10 @@ export function otherChanges(before: Release["config"], after: Release["config"]
 }
 
 function changesIn(sections: readonly string[], before: Release["config"], after: Release["config"]): string[] {
-  return sections.flatMap((key) => differences(before[key], after[key], [key.replace(/^\w+:/, "")]));
+  // Pulumi puts quotes around a section such as `edition: 4` whenever it saves the stack file.
+  const saved = (value: unknown): unknown =>
+    typeof value === "number" || typeof value === "boolean" ? String(value) : value;
+  return sections.flatMap((key) => differences(saved(before[key]), saved(after[key]), [key.replace(/^\w+:/, "")]));
 }
 
 /** Enough for `services.web.env.DEBUG`. */
