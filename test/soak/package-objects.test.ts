@@ -33,9 +33,12 @@ test.each(["dev", "prod"])(
       "index.js": program("quorum/stack"),
     });
     await copy.shell(`URNS=../package.urns node $QUORUM render --stack ${stack} --out ../package`);
-    copy.write({ "index.js": program(`${root}/src/program/deploy.ts`) });
+    // The checkout itself would render its own project, with its own owner.
+    await copy.shell(`mkdir ../source && cp -r ${root}/{src,components,policy,data,docs,package.json} ../source
+      ln -s ${root}/node_modules ../source`);
+    copy.write({ "index.js": program("../source/src/program/deploy.ts") });
     await copy.shell(
-      `URNS=../checkout.urns ${process.execPath} ${root}/src/cli/main.ts render --stack ${stack} --out ../checkout`,
+      `URNS=../checkout.urns ${process.execPath} ../source/src/cli/main.ts render --stack ${stack} --out ../checkout`,
     );
     const ofCheckout = rendered(join(copy.directory, "../checkout"));
     expect(Object.keys(ofCheckout).length).toBeGreaterThan(100);

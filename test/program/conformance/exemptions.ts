@@ -172,7 +172,7 @@ export const exemptions: readonly Exemption[] = [
   },
   { object: "Deployment/kube-system/metrics-server", check: "pod-networkpolicy", reason: systemNamespace },
   ...[
-    ...["prometheus", "alertmanager", "kube-state-metrics", "metrics-server", "node-exporter"],
+    ...["alertmanager", "kube-state-metrics", "metrics-server", "node-exporter"],
     ...["otel-agent", "otel-events", "otel-gateway", "local-path-provisioner", "volume-usage"],
   ].map((name): Exemption => ({
     object: `*/*/${name}`,
@@ -209,6 +209,12 @@ const limitRange = "its chart names none, and the LimitRange of its namespace gi
 
 /** Additional exemptions for a mesh, most of them for objects of Istio's own charts. */
 export const meshExemptions: readonly Exemption[] = [
+  {
+    object: "StatefulSet/monitoring/prometheus",
+    check: "container-memory-requests-equal-limits",
+    stacks: ["prod"],
+    reason: "on own servers its request follows the estimated number of series, and its limit leaves room for more",
+  },
   ...gateways.flatMap((object): Exemption[] => [
     { object, check: "container-image-tag", reason: `${withProxy}with its image` },
     { object, check: "pod-probes", reason: `${withProxy}with its probes` },

@@ -37,10 +37,11 @@ describe.skipIf(isMissing("go")).each(["dev", "prod"] as const)("stack %s with a
     const findings = await kubeScore(objects, optionalChecks);
     const exempt = (all: typeof exemptions, { check, object }: (typeof findings)[number]) =>
       all.filter((each) => each.check === check && matches(each, object));
-    const ours = exemptions.filter(({ stacks }) => stacks?.includes(stack) ?? true);
-    expect(findings.filter((finding) => exempt([...ours, ...meshExemptions], finding).length === 0)).toEqual([]);
+    const ofStack = (all: typeof exemptions) => all.filter(({ stacks }) => stacks?.includes(stack) ?? true);
+    const ours = ofStack([...exemptions, ...meshExemptions]);
+    expect(findings.filter((finding) => exempt(ours, finding).length === 0)).toEqual([]);
     const needed = new Set(findings.flatMap((finding) => exempt(meshExemptions, finding)));
-    expect(meshExemptions.filter((each) => !needed.has(each))).toEqual([]);
+    expect(ofStack(meshExemptions).filter((each) => !needed.has(each))).toEqual([]);
     for (const { reason } of meshExemptions) expect(reason.length).toBeGreaterThan(30);
     // Verifies an exemption's claim about LimitRanges.
     const ranged = objects.filter(({ kind }) => kind === "LimitRange").map(({ metadata }) => metadata.namespace);
