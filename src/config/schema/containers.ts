@@ -160,7 +160,7 @@ const accessModes = z
   .transform(([mode]) => mode);
 
 const dumpCommand = (what: string) =>
-  words(`the command that ${what}`).min(1, { error: `the command that ${what}, as a list of arguments; add them` });
+  words().min(1, { error: `the command that ${what}, as a list of arguments; add them` });
 const backupMethods = ["files", "postgres", "mysql", "mariadb", "mongodb"] as const;
 const volumeBackup = forms(
   [
