@@ -31,5 +31,9 @@ export function shownCommands(root: string): ShownCommand[] {
   return files.flatMap((file) => commandsOf(file, readFileSync(join(root, file), "utf8")));
 }
 
-/** Commands that query the cluster of stack dev: an end-to-end test runs each verbatim. */
-export const askingCluster = /^(curl(?!.*:9377)|KUBECONFIG=\S+ kubectl|kubectl exec -n monitoring alertmanager-0) /;
+/**
+ * Commands that query the cluster of stack dev: an end-to-end test runs each verbatim. Port 9377 belongs to stack mesh, and 8080 to the
+ * tutorial's app, whose commands test/soak/tutorial.test.ts runs.
+ */
+export const askingCluster =
+  /^(curl(?!.*:(9377|8080))|KUBECONFIG=\S+ kubectl|kubectl exec -n monitoring alertmanager-0) /;
