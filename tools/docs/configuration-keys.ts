@@ -118,7 +118,7 @@ function formatOf(rule: string): string {
   return rule
     .replace(/^.*: (a DNS label of at most \d+) lower-case .*? starts with a letter/, "$1 characters")
     .replace(/^(a secret|an http or https URL|certificates in PEM [^,]*), such as .*/, "$1")
-    .replace(/^(an argument of .*|a string)$/, "string")
+    .replace(/^a string$/, "string")
     .replace(/^(.*), such as ([^`]+)$/, (_, format: string, example: string) =>
       format.includes("such as") ? format : `${format}, such as ${example.split(" or ").map(code).join(" or ")}`,
     );
