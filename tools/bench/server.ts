@@ -1,5 +1,5 @@
 import { existingHosts, stopHost } from "../../src/local/hosts.ts";
-import { eventually, succeed } from "../../test/e2e/support/quorum.ts";
+import { succeed } from "../../test/e2e/support/quorum.ts";
 import { Internet } from "../../test/e2e/support/rented/internet.ts";
 import { describeUse, platformUse, podUse } from "../../test/soak/support/pod-use.ts";
 import { fromGuide, SmallShop, smallServer } from "../../test/soak/support/small-shop.ts";
@@ -12,11 +12,7 @@ export async function benchServer({ rounds = 3, log }: BenchOptions): Promise<Ro
   const stopped = existingHosts();
   const deploy = async (text: string): Promise<void> => {
     await shop.typed(fromGuide("quorum up"));
-    const request = (): Promise<string> => shop.curl("https://shop.example.com");
-    const page = await request().catch(() => {
-      log("HTTPS did not answer when up ended");
-      return eventually("HTTPS", 30, request);
-    });
+    const page = await shop.curl("https://shop.example.com");
     if (page !== text) throw new Error(`the app answers "${page}" instead of "${text}"`);
   };
   try {
