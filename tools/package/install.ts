@@ -2,7 +2,7 @@ import { cpSync, existsSync, globSync, mkdirSync, statSync, writeFileSync } from
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { inTemporaryDirectory, pathFrom } from "../../src/system/files.ts";
-import { runPackageManager } from "../../src/system/package-manager.ts";
+import { installedPackage, runPackageManager } from "../../src/system/package-manager.ts";
 
 /** @throws unless `directory` can become a project: it is outside the checkout, and only its last part may be new */
 export function checkDestination(checkout: string, directory: string): void {
@@ -33,10 +33,14 @@ export async function installPackage(
   });
   // Without a package.json of its own, npm would install into the nearest directory above that has one.
   const manifest = join(directory, "package.json");
-  if (!existsSync(manifest)) writeFileSync(manifest, '{\n  "private": true,\n  "type": "module"\n}\n');
+  if (!existsSync(manifest)) writeFileSync(manifest, '{\n  "private": true\n}\n');
   const has = (lockFile: string): boolean => existsSync(join(directory, lockFile));
   const manager = has("pnpm-lock.yaml") ? "pnpm" : has("yarn.lock") ? "yarn" : "npm";
   await succeed(manager, ["add", "-D", `./${archive}`], directory);
+  if (installedPackage(directory) === undefined)
+    throw new Error(
+      `${manager} has not installed ${archive} in node_modules; it must include devDependencies, so unset NODE_ENV=production and run the command again`,
+    );
   return { archive, earlier: globSync("quorum-*.tgz", { cwd: directory }).filter((name) => name !== archive) };
 }
 

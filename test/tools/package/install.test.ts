@@ -30,6 +30,19 @@ it("installs and upgrades the package so that a colleague needs only the app's r
   expect(version.trim()).toBe("1.1.0");
 }, 120_000);
 
+it("leaves an app's CommonJS files runnable beside a new package.json", async () => {
+  const { user, deploy } = app();
+  user.write({ "deploy/server.js": "console.log(typeof require);" });
+  await installPackage(deploy, build("1.0.0"));
+  expect(await user.shell("node deploy/server.js")).toBe("function\n");
+}, 120_000);
+
+it("fails if npm leaves out development dependencies", async () => {
+  const { deploy } = app();
+  vi.stubEnv("NODE_ENV", "production");
+  await expect(installPackage(deploy, build("1.0.0"))).rejects.toThrow("has not installed");
+}, 120_000);
+
 it("writes nothing if the build fails", async () => {
   const { deploy } = app();
   await expect(installPackage(deploy, () => Promise.reject(new Error("no build")))).rejects.toThrow("no build");
