@@ -13,7 +13,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { attempt } from "../plan/util/index.ts";
 import { ensureDir, stateDir } from "../system/paths.ts";
-import { processStartTime, isProcessAlive } from "../system/lock.ts";
+import { processStartTime, isProcessAlive, withLock } from "../system/lock.ts";
 import { lastLines } from "../system/process.ts";
 import { readJsonFile } from "../system/files.ts";
 
@@ -102,7 +102,12 @@ export function logTail(name: string, count = 12): string {
  * @returns whether it was started now.
  * @throws with the service's name and the end of its log if it exits or does not respond in time
  */
-export async function startService(service: BackgroundService): Promise<boolean> {
+export function startService(service: BackgroundService): Promise<boolean> {
+  // A second process would overwrite the record of the first, which could then never be stopped.
+  return withLock(`${logFile(service.name)}.lock`, () => startUnlessRunning(service));
+}
+
+async function startUnlessRunning(service: BackgroundService): Promise<boolean> {
   const commandLine = JSON.stringify([service.command, ...service.args]);
   let pid = servicePid(service.name);
   const started = pid === undefined || readRecord(recordFile(service.name))?.commandLine !== commandLine;

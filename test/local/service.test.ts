@@ -43,6 +43,11 @@ describe("a service of the local run", () => {
     expect(isProcessAlive(pid ?? 0)).toBe(false);
   });
 
+  test("starts once if two builds ask for it at the same time", async () => {
+    const started = await Promise.all([1, 2].map(() => startService(shell("exec sleep 60"))));
+    expect(started).toEqual([true, false]);
+  });
+
   test("counts as running for another checkout until its process exits, regardless of its record", async () => {
     const directory = mkdtempSync(join(tmpdir(), "quorum-services-"));
     expect(anyServiceRuns(directory)).toBe(false);

@@ -126,7 +126,8 @@ git init --quiet && npm install -D ${await packageArchive()}`);
 
   /** Ends its Docker daemon, and deletes it. */
   async discard(): Promise<void> {
-    await this.tryShell("npx quorum local reset");
+    const { code, stderr } = await this.tryShell("npx quorum local reset");
+    if (code !== 0) console.error(`the Docker daemon of ${this.directory} may still run: ${stderr}`);
     this.remove();
   }
 }
