@@ -48,3 +48,17 @@ test("the reason is that of the challenge, else of the issuer, else of the certi
   await expect(wait([pending, issuer])).rejects.toThrow("pay.example.com: invalid contact");
   await expect(wait([pending])).rejects.toThrow("pay.example.com: not issued");
 });
+
+test("after a new certificate, it outlasts the two seconds for which Traefik delays a reload", async () => {
+  let reads = 0;
+  let isServed = false;
+  const call = () => {
+    const isIssued = ++reads > 1;
+    if (isIssued) setTimeout(() => (isServed = true), 2000);
+    const items = [certificate("grafana"), certificate("metricsdemo"), certificate("pay", isIssued ? "True" : "False")];
+    return Promise.resolve(JSON.stringify({ items }));
+  };
+  const kubectl = { get: () => Promise.resolve([]), call };
+  await waitForCertificates(kubectl as unknown as Kubectl, config, "prod", 600, () => undefined);
+  expect(isServed).toBe(true);
+});

@@ -142,3 +142,24 @@ describe.skipIf(!hasNamespaces)("a third-party image", () => {
     ]);
   });
 });
+
+describe.skipIf(!hasNamespaces)("an optional image", () => {
+  it("leaves no unfinished task in the output if its build fails", () => {
+    const output = isolated(
+      `${checkouts("a")}
+      ${programs}
+      echo 'exit 1' >>/media/bin/mmdebstrap
+      ${module(`
+        import { ensureImages } from "/media/a/src/local/local-images.ts";
+        import { displayTasks } from "/media/a/src/system/progress.ts";
+        import { FakeRegistry } from "/media/a/test/support/fake-registry.ts";
+        const registry = await FakeRegistry.start({ port: 5000 });
+        const display = displayTasks({ show() {}, close() {}, finish: ({ name }) => console.log(name) });
+        await ensureImages(["busybox"], () => undefined).catch(() => console.log("not built"));
+        display[Symbol.dispose]();
+        registry.stop();`)}`,
+      { XDG_CACHE_HOME: "/media/cache" },
+    );
+    expect(output).toBe("not built");
+  });
+});
