@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { parse } from "yaml";
+import { anchorOf } from "./anchor.ts";
 import { isSame, type Key, keyOf, type Mapping, mappingsOf } from "./configuration-keys.ts";
 import type { JsonSchema } from "./stack-schema.ts";
 
@@ -130,7 +131,8 @@ function pageText(page: Page, pages: readonly Page[]): string {
 function homeOf(mapping: Mapping, page: Page, other?: Page): { readonly part: Part; readonly link: string } {
   for (const home of other === undefined ? [page] : [other, page]) {
     const [part] = home.parts.filter((each) => isSame(each.mapping, mapping)).sort((a, b) => a.depth - b.depth);
-    if (part !== undefined) return { part, link: `${home === page ? "" : `${home.name}.md`}#${anchorOf(part)}` };
+    if (part !== undefined)
+      return { part, link: `${home === page ? "" : `${home.name}.md`}#${anchorOf(part.heading)}` };
   }
   throw new Error(`the mapping is not one of the page ${page.name}`);
 }
@@ -156,12 +158,6 @@ function partText(part: Part, page: Page, other: Page | undefined): string {
   }
   return blocks.filter((block) => block !== "").join("\n\n");
 }
-
-const anchorOf = ({ heading }: Part): string =>
-  heading
-    .toLowerCase()
-    .replaceAll(/[^\w -]/g, "")
-    .replaceAll(" ", "-");
 
 /** Outside code, Markdown would read `<name>` as HTML and `*` as emphasis. */
 const escape = (text: string): string =>

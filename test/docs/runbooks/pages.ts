@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "../../../src/system/paths.ts";
+import { anchorOf } from "../../../tools/docs/anchor.ts";
 
 export const runbooks = join(packageRoot, "docs/runbooks");
 
@@ -37,13 +38,6 @@ export interface Page {
 export const pageFiles = () => readdirSync(runbooks).filter((file) => file.endsWith(".md") && file !== "README.md");
 
 export const readPage = (file: string) => parsePage(file, readFileSync(join(runbooks, file), "utf8"));
-
-/** A heading's anchor in rendered Markdown. */
-const anchorOf = (heading: string) =>
-  heading
-    .toLowerCase()
-    .replace(/[^\p{L}\p{N} _-]/gu, "")
-    .replaceAll(" ", "-");
 
 /** Extracts a page's marked blocks and tables; docs/runbooks/README.md describes their format. */
 export function parsePage(file: string, text: string): Page {
