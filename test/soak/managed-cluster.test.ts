@@ -13,6 +13,7 @@ import { run } from "../../src/system/run.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { eventually, succeed } from "../e2e/support/quorum.ts";
 import { file, Internet, internet as sites, router, withRouter } from "../e2e/support/rented/internet.ts";
+import { blocksIn } from "./support/code-blocks.ts";
 import { ExampleUser } from "./support/example-user.ts";
 
 /** All that differs from the page. The test provides its context and its DNS name as written. */
@@ -26,12 +27,7 @@ const substitutions = (): [string | RegExp, string][] => [
 ];
 const siteCa = () => readFileSync(file("site.crt"), "utf8");
 
-/** A page's code blocks in one language. */
-function blocksOf(page: string, language: string): string[] {
-  const written = readFileSync(join(packageRoot, page), "utf8");
-  const text = substitutions().reduce((all, [from, to]) => all.replaceAll(from, to), written);
-  return [...text.matchAll(/^```(\w+)\n([^]*?)^```/gm)].flatMap(([, of, block = ""]) => (of === language ? block : []));
-}
+const adapted = (block: string) => substitutions().reduce((all, [from, to]) => all.replaceAll(from, to), block);
 
 const [host, address] = ["tutorial-1", "10.210.0.87"];
 const uplink = { router: "10.211.9.1", host: "10.211.9.2", loadBalancer: "10.211.10.1" };
@@ -131,8 +127,10 @@ async function printLogs(): Promise<void> {
 test("the guide leads from a Dockerfile to HTTPS and a first alert", async () => {
   onTestFailed(printLogs);
   const page = "docs/guides/managed-cluster.md";
-  const [install = "", create = "", deploy = "", secure = "", notify = "", ...otherCommands] = blocksOf(page, "sh");
-  const [stack = "", ingress = "", ...otherFiles] = blocksOf(page, "yaml");
+  const [install = "", create = "", deploy = "", secure = "", notify = "", ...otherCommands] = blocksIn(page, "sh").map(
+    adapted,
+  );
+  const [stack = "", ingress = "", ...otherFiles] = blocksIn(page, "yaml").map(adapted);
   expect([...otherCommands, ...otherFiles]).toEqual([]);
   const { project, type, edit } = await newUser("my-cluster", install);
   const inSlack = (text: string) =>

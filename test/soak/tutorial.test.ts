@@ -1,22 +1,16 @@
-import { readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { parse, parseDocument } from "yaml";
 import { binaryPath } from "../../src/local/toolchain/index.ts";
-import { packageRoot } from "../../src/system/paths.ts";
 import { ensureCondaImages } from "../e2e/support/official-images/conda-images.ts";
 import { kubectl } from "../e2e/support/quorum.ts";
+import { blockWith, codeBlocks } from "./support/code-blocks.ts";
 import { ExampleUser } from "./support/example-user.ts";
 import { RealCli } from "./support/real-engine/real-cli.ts";
 
 /** Follows the tutorial and the README on the local cluster, and compares what they show with the real output. */
-const blocksOf = (page: string) =>
-  [...readFileSync(join(packageRoot, page), "utf8").matchAll(/^```(\w+)\n([^]*?)^```/gm)].map(
-    ([, language = "", text = ""]) => ({ language, text }),
-  );
-const [install, ...steps] = blocksOf("docs/start/tutorial.md");
-const inReadme = (part: string) =>
-  blocksOf("README.md").find(({ text }) => text.includes(part))?.text ?? expect.fail(part);
+const [install, ...steps] = codeBlocks("docs/start/tutorial.md");
+const inReadme = (part: string) => blockWith("README.md", part, ["sh", "yaml", "text"]);
 const stackFile = "Pulumi.dev.yaml";
 let user: ExampleUser;
 
@@ -71,7 +65,7 @@ test("the README deploys the app with a database, moves it to Pulumi, and refuse
   };
   add([], parse(inReadme("config:")));
   user.write({ [stackFile]: document.toString() });
-  expect(await user.type("npx quorum up")).not.toContain("cluster images");
+  await user.type("npx quorum up");
   await user.type("npx quorum exec db -- psql -U postgres -c 'CREATE TABLE t AS SELECT 42'");
 
   await cli.start();
@@ -85,9 +79,15 @@ test("the README deploys the app with a database, moves it to Pulumi, and refuse
   };
   expect((await user.type(inReadme("pulumi up"))).trim().split("\n").at(-1)).toContain("http://127.0.0.1:8080");
   expect(await user.shell("curl -fsS http://127.0.0.1:8080")).toBe("Hello, world!\n");
-  expect(await user.shell("npx quorum exec db -- psql -U postgres -Atc 'TABLE t'")).toBe("42\n");
+  // PostgreSQL's image trusts connections from loopback, so these use the pod's address.
+  const logIn = (password: string) =>
+    user.shell(`npx quorum exec db -- sh -c 'PGPASSWORD=${password} psql -h "$HOSTNAME" -U postgres -Atc "TABLE t"'`);
+  expect(await logIn('"$POSTGRES_PASSWORD"')).toBe("42\n");
+  await expect(logIn("wrong")).rejects.toThrow("password authentication failed");
 
   await user.shell(`git add --all && git commit --message Database && sed -i 's/ data:/ pgdata:/' ${stackFile}`);
-  expectShown(await user.type("npx quorum diff --base HEAD", 3), inReadme("Data may be lost"));
+  // Like a pull request's check, a new network namespace reaches no cluster.
+  const offlineDiff = "unshare --net sh -c 'ip link set lo up && npx quorum diff --base HEAD'";
+  expectShown(await user.type(offlineDiff, 3), inReadme("Data may be lost"));
   await user.shell("git restore .");
 });

@@ -12,8 +12,8 @@ import { run } from "../../src/system/run.ts";
 import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
 import { inPod } from "../e2e/support/official-images/in-pod.ts";
 import { OwnStack } from "../e2e/support/own-stack.ts";
-import { packageArchive } from "../support/package-archive.ts";
 import { UserRepository } from "../support/user-repository.ts";
+import { blocksIn } from "./support/code-blocks.ts";
 import { checkOutRelease } from "./support/first-release.ts";
 
 const page = readFileSync(join(packageRoot, "docs/upgrading.md"), "utf8");
@@ -131,10 +131,10 @@ it(`a project of ${previous} upgrades by the page's commands, moves to edition 4
   const before = await state();
   expect(before.rows).toMatch(/^5000\|/);
 
-  const blocks = [...page.matchAll(/```sh\n(.*?)```/gs)].map(([, commands]) => commands);
+  const blocks = blocksIn("docs/upgrading.md", "sh");
   expect(blocks).toHaveLength(2);
   const [upgrade = "", changeEdition = ""] = blocks;
-  await project.shell(`npm install -D ${shellQuote(await packageArchive())}`);
+  await project.shell(`cd ${shellQuote(packageRoot)} && npm run install-in ${shellQuote(project.directory)}`);
   await project.shell(upgrade);
   expect(await state()).toEqual(before);
 

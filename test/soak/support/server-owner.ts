@@ -1,21 +1,13 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { expect } from "vitest";
 import { binaryPath } from "../../../src/local/toolchain/index.ts";
 import { shellQuote } from "../../../src/plan/util/index.ts";
-import { packageRoot } from "../../../src/system/paths.ts";
 import { file, withRouter } from "../../e2e/support/rented/internet.ts";
 import type { RentedServer } from "../../e2e/support/rented/servers.ts";
 import { smallApp, UserRepository } from "../../support/user-repository.ts";
+import { blockWith } from "./code-blocks.ts";
 import { prodSecrets, prodStack, withKeys } from "./prod-stack.ts";
 
-const page = readFileSync(join(packageRoot, "docs/guides/rented-servers.md"), "utf8");
-
 /** The code block of the guide to rented servers that contains a string. */
-export function guideBlock(text: string): string {
-  const blocks = [...page.matchAll(/^```(?:sh|yaml)\n([^]*?)\n```/gm)].map(([, block = ""]) => block);
-  return blocks.find((block) => block.includes(text)) ?? expect.fail(`the guide has no code block with "${text}"`);
-}
+export const guideBlock = (text: string): string => blockWith("docs/guides/rented-servers.md", text).trimEnd();
 
 /** The commands for Pulumi.prod.yaml. Its three servers share this machine's cores, so they need more time. */
 export const commands = {
