@@ -29,7 +29,10 @@ export interface LiveSpec {
   readonly strategy?: { readonly type?: string };
   readonly progressDeadlineSeconds?: number;
   readonly minReadySeconds?: number;
-  readonly updateStrategy?: { readonly type?: string; readonly rollingUpdate?: { readonly partition?: number } };
+  readonly updateStrategy?: {
+    readonly type?: string;
+    readonly rollingUpdate?: { readonly partition?: number; readonly maxSurge?: number | string };
+  };
   readonly suspend?: boolean;
   readonly completions?: number;
   readonly storageClassName?: string;

@@ -10,8 +10,9 @@ const slowSeconds = 10;
 
 /** Whether the new pods of a workload start only after the old ones have ended. */
 function waitsForOldPods(object: KubeObject): boolean {
-  const { strategy } = specOf(object);
-  return object.kind === "StatefulSet" || object.kind === "DaemonSet" || strategy?.type === "Recreate";
+  const { strategy, updateStrategy } = specOf(object);
+  if (object.kind === "DaemonSet") return [0, "0%"].includes(updateStrategy?.rollingUpdate?.maxSurge ?? 0);
+  return object.kind === "StatefulSet" || strategy?.type === "Recreate";
 }
 
 /** Reports workloads whose rollout waits for a process that does not end after SIGTERM. */

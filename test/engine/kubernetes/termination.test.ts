@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { withShortGracePeriod } from "../../../src/engine/kubernetes/termination.ts";
+import { SlowTerminations, withShortGracePeriod } from "../../../src/engine/kubernetes/termination.ts";
 import type { DesiredObject } from "../../../src/engine/runtime/objects.ts";
 import { LiveImages } from "../../../src/engine/direct/live-images.ts";
 import type { Evaluation, Session } from "../../../src/engine/session/session.ts";
@@ -44,4 +44,22 @@ test("during development, a container that exits after its rollout is reported",
   const status = { containerStatuses: [{ name: "c", state }] };
   cluster.put(object("Pod", "worker-1", { namespace: "apps", metadata: { labels: { app: "worker" } }, status }));
   expect(await live.findCrashes()).toEqual(expect.arrayContaining(["apps/worker exited with code 3; its last lines:"]));
+});
+
+test.each([
+  [undefined, 1],
+  [0, 1],
+  ["0%", 1],
+  [1, 0],
+  ["100%", 0],
+])("a slowly ending pod of a DaemonSet with maxSurge %s is reported %i times", (maxSurge, times) => {
+  const labels = { app: "web" };
+  const daemonSet = workload("DaemonSet", {
+    selector: { matchLabels: labels },
+    updateStrategy: { rollingUpdate: { maxSurge } },
+  });
+  const metadata = { ...daemonSet.metadata, labels, deletionTimestamp: "2026-01-01T00:00:30Z" };
+  const slow = new SlowTerminations();
+  const lines = [0, 20_000].flatMap((now) => slow.observe([daemonSet], [{ ...object("Pod", "web"), metadata }], now));
+  expect(lines).toHaveLength(times);
 });
