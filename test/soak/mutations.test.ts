@@ -6,7 +6,7 @@ import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { kubeconform } from "../program/conformance/checkers.ts";
 import { kubernetesVersions } from "../program/conformance/schemas.ts";
 import { type Json, type Mutation, mutate, mutation, neighbours, places } from "./support/config-mutations.ts";
-import { objectsOf, runProgram } from "../support/run-program.ts";
+import { objectsOf, runDeploy } from "../support/run-program.ts";
 import { runnableSections, type Sections } from "../support/stack-sections.ts";
 import { wholeConfig } from "../support/whole-config.ts";
 
@@ -70,7 +70,7 @@ describe.each(["dev", "prod"] as const)("mutated configurations of %s", (stack) 
 
 async function made(sections: Sections, stack: string, mutations: readonly Mutation[]): Promise<KubeObject[]> {
   try {
-    return objectsOf(await runProgram(sections, { stack }), stack);
+    return objectsOf(await runDeploy(sections, stack), stack);
   } catch (error) {
     throw new Error(`taken, but the program fails on it: ${JSON.stringify(mutations)}`, { cause: error });
   }
@@ -80,7 +80,7 @@ describe("no key is silently ignored", () => {
   test("changing any leaf that can have another value changes a resource or an output", { timeout: hour }, async () => {
     const whole = wholeConfig(runnableSections("dev"));
     const seen = async (sections: Sections) => {
-      const { resources, outputs } = await runProgram(sections);
+      const { resources, outputs } = await runDeploy(sections);
       return JSON.stringify([resources, outputs]);
     };
     const before = await seen(whole);

@@ -25,13 +25,16 @@ vi.doMock("../../src/program/cluster/cluster-reads.ts", () => ({
     ]),
 }));
 
-/**
- * Runs the program with these sections, by default as stack dev. Only index.ts is reloaded each time, which makes
- * thousands of runs possible.
- */
+/** Runs the program with these sections, by default as stack dev. Only index.ts is reloaded each time. */
 export async function runProgram(sections: Sections, options: Omit<RecordOptions, "config"> = {}): Promise<Recording> {
   const program = `../../index.ts?run=${++runs}`;
   return record(() => import(/* @vite-ignore */ program), { stack: "dev", ...options, config: sections });
+}
+
+/** The same without index.ts, for thousands of runs: each loaded copy of that module keeps its resources in memory. */
+export async function runDeploy(sections: Sections, stack = "dev"): Promise<Recording> {
+  const { deploy } = await import("../../src/program/deploy.ts");
+  return record(() => deploy(), { stack, config: sections });
 }
 
 /** The objects that it creates, as kubectl would get them. */
