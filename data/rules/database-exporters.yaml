@@ -62,6 +62,7 @@ groups:
             unless
           service:pods_available:sum == 0
         for: 3m
+        keep_firing_for: 2m
         labels:
           severity: critical
         annotations:
@@ -93,6 +94,7 @@ groups:
           runbook_url: docs/runbooks/database-connections.md
       - alert: DatabaseTransactionLong
         expr: database:transaction_seconds:max > 900
+        keep_firing_for: 2m
         labels:
           severity: warning
         annotations:
