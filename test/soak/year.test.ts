@@ -1,9 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { makeIdentity } from "../../components/programs/etcd-care/age.mjs";
+import { stateDir } from "../../src/system/paths.ts";
 import { etcdContainer } from "./support/broken-etcd.ts";
 import { maintainEtcd } from "../e2e/support/etcd-jobs.ts";
 import { type FiredAlert, Watcher } from "./support/fired-alerts.ts";
@@ -271,4 +272,10 @@ const called = new Set([
   // A true alert when four hosts share one machine's CPUs.
   "EtcdPeersSlow",
 ]);
-const hadNoReason = ({ name }: FiredAlert) => !called.has(name);
+
+function hadNoReason({ name }: FiredAlert): boolean {
+  if (name !== "NodeFilesystemAlmostFull") return !called.has(name);
+  // The hosts share this machine's disk, so the alert is true if less than a quarter of it is available.
+  const { bavail, blocks } = statfsSync(stateDir);
+  return bavail / blocks >= 0.25;
+}
