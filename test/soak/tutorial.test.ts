@@ -65,7 +65,7 @@ test("the README deploys the app with a database, moves it to Pulumi, and refuse
   };
   add([], parse(inReadme("config:")));
   user.write({ [stackFile]: document.toString() });
-  await user.type("npx quorum up");
+  expect(await user.type("npx quorum up")).not.toContain("cluster images");
   await user.type("npx quorum exec db -- psql -U postgres -c 'CREATE TABLE t AS SELECT 42'");
 
   await cli.start();
