@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -10,7 +10,7 @@ import { noMonitoring } from "./support/small-sections.ts";
 import { nameOf, podOf, readRender } from "../program/conformance/rendered.ts";
 import { metallbChart } from "../../src/plan/enums/index.ts";
 import { type LoneApiServer, startApiServer } from "./support/lone-api-server.ts";
-import { projectRoot } from "../../src/system/paths.ts";
+import { blocksIn } from "./support/code-blocks.ts";
 
 /** A directory with the charts as `helm pull` names them. They are in no package registry, so the tests are skipped without it. */
 const charts = process.env["QUORUM_TEST_CHARTS"];
@@ -20,8 +20,7 @@ interface Example {
   readonly "quorum:charts"?: Readonly<Record<string, { readonly chart: string; readonly version: string }>>;
 }
 
-const page = readFileSync(join(projectRoot, "docs/clusters/bare-metal.md"), "utf8");
-const examples = [...page.matchAll(/^```yaml\n([^]*?)^```/gm)].map(([, text = ""]) => parse(text) as Example);
+const examples = blocksIn("docs/clusters/bare-metal.md", "yaml").map((text) => parse(text) as Example);
 
 const stack = {
   "quorum:edition": 2,

@@ -7,6 +7,7 @@ import { runProcess } from "../../src/system/process.ts";
 import { seriesOf } from "../data/rules/other-programs.ts";
 import { commandsOf } from "../docs/commands.ts";
 import { connectionMatrix } from "../e2e/support/connection-matrix.ts";
+import { blockWith } from "./support/code-blocks.ts";
 import { times } from "./support/pay-chain.ts";
 import { succeed, type CommandResult } from "../e2e/support/quorum.ts";
 import { projectRoot, stateDir } from "../../src/system/paths.ts";
@@ -21,10 +22,7 @@ const { config: shipped } = parse(readFileSync(join(projectRoot, "Pulumi.mesh.ya
 
 /** The page's examples that contain a word, as configuration. */
 function exampleWith(word: string): Config {
-  const found = [...page.matchAll(/```yaml\n([^]*?)```/g)]
-    .map(([, text = ""]) => text)
-    .find((one) => one.includes(word));
-  if (found === undefined) throw new Error(`docs/apps/mesh.md has no example with ${word}`);
+  const found = blockWith("docs/apps/mesh.md", word, ["yaml"]);
   const read = parse(found) as Config & { readonly config?: Config };
   return read.config ?? read;
 }

@@ -17,6 +17,7 @@ import { ensureOfficialImages } from "../e2e/support/official-images/build.ts";
 import { OwnHosts } from "../e2e/support/own-hosts.ts";
 import { succeed } from "../e2e/support/quorum.ts";
 import { UserRepository } from "../support/user-repository.ts";
+import { blocksIn } from "./support/code-blocks.ts";
 import { appCommand, WatchedStack } from "./support/outages.ts";
 
 const registry = `localhost:${registryPort}`;
@@ -205,10 +206,7 @@ it.concurrent("the guide's stack pages for the same, and for a deleted Ingress",
   }, 600_000);
   await emptyCluster(own);
 
-  writeFileSync(
-    file,
-    /^```yaml\n([^]*?)^```/m.exec(readFileSync(join(packageRoot, "docs/guides/managed-cluster.md"), "utf8"))?.[1] ?? "",
-  );
+  writeFileSync(file, blocksIn("docs/guides/managed-cluster.md", "yaml")[0] ?? "");
   const stack = new WatchedStack("hello", file, own.kubeconfig, { apps: "apps", monitoring: "monitoring" });
   const small = { resources: { cpuMillis: 10 } };
   const app = { image: "hello", port: 8080, user: 1000, ...small };
