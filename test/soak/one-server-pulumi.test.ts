@@ -1,25 +1,35 @@
-import { expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { existingHosts, stopHost } from "../../src/local/hosts.ts";
 import { runsPackaged } from "../../src/local/toolchain/index.ts";
 import { succeed } from "../e2e/support/quorum.ts";
-import { Internet } from "../e2e/support/rented/internet.ts";
+import { Internet, internet as routerAddress } from "../e2e/support/rented/internet.ts";
+import { failedVisits, openRequest } from "./support/from-router.ts";
 import { RealCli } from "./support/real-engine/real-cli.ts";
 import { fromGuide, SmallShop, smallServer } from "./support/small-shop.ts";
 
+const [internet, server] = [new Internet(), smallServer(1)];
+let cli: RealCli;
+let shop: SmallShop;
+
+const clientAddress = () => shop.curl("-H 'X-Forwarded-For: 192.0.2.1' https://shop.example.com/client");
+
+/** The requests that fail from the start of a deployment until Traefik's old pod, which has an open stream, is gone. */
+async function failedDuring(deploy: () => Promise<unknown>): Promise<string[]> {
+  const pods = () => shop.kubectl("get pods -n ingress -l app=traefik -o name");
+  const old = await pods();
+  const stream = await openRequest(server, "/stream");
+  return failedVisits([server], async () => {
+    await deploy();
+    await expect.poll(pods, { timeout: 180_000, interval: 3000 }).not.toContain(old);
+  }).finally(stream.stop);
+}
+
 // The stack file names the shipped Kubernetes, which conda-forge does not have: run it with QUORUM_COMPILE=1.
-test.skipIf(runsPackaged())(
-  "a plain pulumi up takes a new server to HTTPS without a registry, and deploys a change",
-  async ({ onTestFinished }) => {
-    const [cli, internet, server, shop] = [new RealCli(), new Internet(), smallServer(1), new SmallShop()];
-    const stopped = existingHosts();
-    onTestFinished(async () => {
-      await shop.discard();
-      await server.remove();
-      await internet.stop();
-      cli.stop();
-      if (stopped.length > 0) await succeed(["start"]);
-    });
+describe.skipIf(runsPackaged())("one rented server without the direct engine", { timeout: 3_600_000 }, () => {
+  const stopped = existingHosts();
+  beforeAll(async () => {
+    [cli, shop] = [new RealCli(), new SmallShop()];
     // Two cores cannot run both clusters.
     for (const name of stopped) await stopHost(name);
     await cli.start();
@@ -28,6 +38,16 @@ test.skipIf(runsPackaged())(
     await internet.startAccounts();
     await server.create();
     internet.setRecords({ "shop.example.com": [server.address] });
+  }, 3_600_000);
+  afterAll(async () => {
+    await shop.discard();
+    await server.remove();
+    await internet.stop();
+    cli.stop();
+    if (stopped.length > 0) await succeed(["start"]);
+  });
+
+  test("a plain pulumi up takes it to HTTPS without a registry, and deploys a change", async () => {
     await shop.typed(fromGuide("quorum init"));
     await shop.adaptStack();
     shop.env = { ...shop.env, ...cli.env, PULUMI_BACKEND_URL: `file://${shop.directory}/.quorum` };
@@ -41,6 +61,24 @@ test.skipIf(runsPackaged())(
       expect(await shop.curl("https://shop.example.com")).toBe(release);
     }
     expect(await shop.curl("https://shop.example.com/order")).toBe("1");
-  },
-  3_600_000,
-);
+  });
+
+  test("pulumi up updates Traefik without a failed request", async () => {
+    shop.edit({ "ingress/trustedProxies": [`${routerAddress}/32`] });
+    await shop.commit();
+    expect(await failedDuring(() => shop.typed("pulumi up --yes"))).toEqual([]);
+    expect(await clientAddress()).toContain("192.0.2.1");
+  });
+
+  test("after a handover, applying the rendered manifests updates Traefik without a failed request", async () => {
+    // GitOps needs an outside registry.
+    shop.edit({ "images/registry": "registry.example.com/shop" });
+    await shop.commit();
+    await shop.typed("npx quorum up --stack prod\nnpx quorum handover kubectl --stack prod --yes");
+    shop.edit({ "ingress/trustedProxies": [] });
+    await shop.typed("npx quorum render --stack prod --for kubectl --push --out ../deploy");
+    expect(await failedDuring(() => shop.kubectl("apply --server-side -R -f ../deploy"))).toEqual([]);
+    expect(await clientAddress()).toBe(routerAddress);
+    expect(await shop.curl("https://shop.example.com/order")).toBe("2");
+  });
+});

@@ -40,11 +40,13 @@ volumes:
 const web = (release: string) => `const query = require("./query.js");
 const pages = {
   "/": async () => "${release}",
+  "/client": async ({ headers }) => headers["x-forwarded-for"],
+  "/stream": (_, response) => new Promise(() => setInterval(() => response.write("."), 1000)),
   "/order": async () => (await query("INSERT INTO orders DEFAULT VALUES RETURNING id")).id,
   "/orders": async () => (await query("SELECT count(*) || ' ordered, ' || count(shipped) || ' shipped' AS text FROM orders")).text,
 };
-const server = require("http").createServer(({ url }, response) =>
-  (pages[url.split("?")[0]] ?? pages["/"])().then(
+const server = require("http").createServer((request, response) =>
+  (pages[request.url.split("?")[0]] ?? pages["/"])(request, response).then(
     (text) => response.end(String(text)),
     (error) => response.writeHead(500).end(error.message),
   ),
