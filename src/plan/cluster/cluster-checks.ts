@@ -16,6 +16,7 @@ export interface ClusterRequirements extends Slice<
   "platform" | "storage.className?" | "monitoring.metricsServer.enabled"
 > {
   readonly cluster?: ClusterRecord | undefined;
+  readonly controlPlane?: { readonly mode: string; readonly network?: { readonly plugin: string } };
   readonly services: Readonly<Record<string, ClusterService>>;
   readonly ingress: { readonly controller: string; readonly className?: string | undefined };
   readonly mesh: MeshInputs;
@@ -88,8 +89,10 @@ export function clusterWarnings(needs: ClusterRequirements & LoadBalancerSources
     (name) => services[name]?.ingress?.api !== "HTTPRoute" && services[name]?.ingress,
   );
   const scaled = Object.keys(services).filter((name) => services[name]?.autoscale !== undefined);
+  // The record leaves out what the stack installs. With one of quorum's network plugins, the stack file decides on the enforcer.
+  const hasOwnPlugin = (needs.controlPlane?.network?.plugin ?? "none") !== "none";
   return [
-    ...(policyEnforcer === "none" ? [unenforced(cluster.platform)] : []),
+    ...(policyEnforcer === "none" && !hasOwnPlugin ? [unenforced(cluster.platform)] : []),
     ...(cluster.rbac === false ? [withoutRbac] : []),
     ...ciliumWarnings(cluster, needs.mesh),
     ...loadBalancerWarnings(cluster, needs),

@@ -5,6 +5,7 @@ import { describe, expect, it } from "vitest";
 import { type ClusterRecordFile, readRecord, recordText } from "../../../src/config/record-file.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { clusterWarnings, differencesOf } from "../../../src/plan/cluster/index.ts";
+import { runnableSections } from "../../support/stack-sections.ts";
 import { paths } from "./answers.ts";
 import { recordOf, sheetOf, stack } from "./sheets.ts";
 
@@ -143,4 +144,14 @@ it.each([
     clusterWarnings(parseConfig({ ...stack, mesh: { mode } }, { cluster })).filter((line) => line.includes("Cilium"));
   expect(about("install").join()).toMatch(warning);
   expect(about("off")).toEqual([]);
+});
+
+it.each([
+  ["routed", 0],
+  ["none", 1],
+])("the record of own hosts with the plugin %s gives %i warnings about NetworkPolicies", async (plugin, warnings) => {
+  const cluster = { ...(await recorded("k3s", {})), policyEnforcer: "none" as const };
+  const { controlPlane, ...rest } = runnableSections("dev");
+  const config = parseConfig({ ...rest, controlPlane: { ...controlPlane, network: { plugin } } }, { cluster });
+  expect(clusterWarnings(config).filter((line) => line.includes("NetworkPolicies"))).toHaveLength(warnings);
 });
