@@ -26,7 +26,7 @@ export class DeliveryImages {
     const result = this.#maker.results.find(({ name }) => name === resource.name);
     if (result?.reference !== undefined) return outcome;
     const name = resource.name.replace(/-image$/, "");
-    const fix = `add --push, or set quorum:images.builds.${name}.digest`;
+    const fix = `run render with --push, or set quorum:images.builds.${name}.digest`;
     this.problems.push(
       result?.fault === undefined
         ? `image ${name} of this commit was never pushed; ${fix}`

@@ -155,7 +155,7 @@ test("every placeholder is reported at once, and nothing is written", async () =
   const message = await failureOf(() => renderFor("flux", stack));
   expect(message).toMatchInlineSnapshot(`
     "stack shop is not deployable:
-      image shop of this commit was never pushed; add --push, or set quorum:images.builds.shop.digest
+      image shop of this commit was never pushed; run render with --push, or set quorum:images.builds.shop.digest
       cluster.shop.yaml is missing, and the plan depends on properties of the cluster; write it with npx quorum inspect --stack shop, and commit it
       quorum:services.web.secrets.env.API_KEY is a secret in plain text, visible to everyone who can read the stack file; write { secure: unset }, and set the value as described in docs/apps/secrets.md
       quorum:images.builds.other.digest is all zeros, but it must be the digest of an image that was pushed; set it, or remove it to build the image
