@@ -70,13 +70,24 @@ describe.skipIf(runsPackaged())("one rented server without the direct engine", {
     expect(await clientAddress()).toContain("192.0.2.1");
   });
 
-  test("after a handover, applying the rendered manifests updates Traefik without a failed request", async () => {
-    // GitOps needs an outside registry.
+  test("it moves to an outside registry, once the namespace of its own is no longer protected", async () => {
+    const images = () => shop.kubectl("get deployments -n apps -o jsonpath={..image}");
+    const before = await images();
     shop.edit({ "images/registry": "registry.example.com/shop" });
     await shop.commit();
-    await shop.typed("npx quorum up --stack prod\nnpx quorum handover kubectl --stack prod --yes");
+    const refusal = await shop.typed("! npx quorum up --stack prod 2>&1");
+    console.log(refusal);
+    expect(await images()).toBe(before);
+    await shop.typed(`${/pulumi state unprotect .*/.exec(refusal)?.[0]} --yes\nnpx quorum up --stack prod`);
+    expect(await images()).toContain("registry.example.com/shop/");
+    expect(await shop.kubectl("get pvc -A")).toContain("data-built-images-0");
+  });
+
+  test("after a handover, applying the rendered manifests updates Traefik without a failed request", async () => {
+    const render = "npx quorum render --stack prod --for kubectl --push --out ../deploy";
+    await shop.typed(`npx quorum inspect --stack prod\n${render}\nnpx quorum handover kubectl --stack prod --yes`);
     shop.edit({ "ingress/trustedProxies": [] });
-    await shop.typed("npx quorum render --stack prod --for kubectl --push --out ../deploy");
+    await shop.typed(render);
     expect(await failedDuring(() => shop.kubectl("apply --server-side -R -f ../deploy"))).toEqual([]);
     expect(await clientAddress()).toBe(routerAddress);
     expect(await shop.curl("https://shop.example.com/order")).toBe("2");

@@ -22,6 +22,7 @@ import { evaluate, openCluster, reportHiddenSecrets } from "../session/session.t
 import type { Target } from "../targets.ts";
 import { type CheckedStack, checkStack } from "./check-stack.ts";
 import { type ImportFile, createImportFile, withProgramInputs } from "./import-file.ts";
+import { refuseProtectedRemovals } from "./protected-resources.ts";
 import { expectSuccess, failureOf, type OnStack, openCliStack, type PulumiSettings } from "./pulumi-stack.ts";
 import {
   type BuiltImage,
@@ -165,6 +166,9 @@ async function upWith(
     throw new Error(
       "the direct engine created this stack, and the Pulumi CLI can only adopt it completely; run up once without --target",
     );
+  const isStale = state.isStale || (takesOver && !state.isEmpty);
+  if (targets.length === 0 && !isStale)
+    await refuseProtectedRemovals(onStack, settings.fullName ?? settings.stack.stack, exported, checked);
   if (cluster !== undefined && settings.confirm !== undefined)
     await settings.confirm(await findLosses(cluster.kubectl, cluster.plan));
   reportReruns(settings, checked);
@@ -176,7 +180,6 @@ async function upWith(
   if (updated !== undefined) await importState(onStack, updated, settings);
   if (state.isEmpty) await importFromCluster(onStack, checked, settings);
   else if (takesOver) settings.log("the direct engine changed the stack last: the state is refreshed from the cluster");
-  const isStale = state.isStale || (takesOver && !state.isEmpty);
   // An expired kubeconfig cannot refresh anything: a host step first reads the new one.
   const refreshesLater = isStale && cluster === undefined;
   // Only these are refreshed, as a Job that its TTL has deleted would run again.

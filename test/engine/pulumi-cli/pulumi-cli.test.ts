@@ -442,6 +442,7 @@ case "$1 $2" in
   "stack output") echo '{"urls": {"app": "u"}}';;
   "up --yes") ${options.liveAfterFailure === undefined ? "true" : `echo '${JSON.stringify(options.liveAfterFailure)}' >${cluster.directory}/.web; mv ${cluster.directory}/.web ${cluster.directory}/Deployment_apps_web; exit 255`};;
   "stack import") cp "$4" new-state;;
+  "preview --stack") if [ -e preview-error ]; then cat preview-error; exit 255; fi;;
   "import --file") cp "$3" imported; ${options.importFails === true ? "echo 'error: no such provider' >&2; exit 1" : "true"};;
 esac`,
     );
@@ -684,6 +685,22 @@ kubectl "$@" <<<"$input"`,
       expect(calls().filter((call) => /^(up|destroy) /.test(call))).toEqual([]);
     },
   );
+
+  test.each([
+    { retainOnDelete: true, effect: "keep them with their data" },
+    { retainOnDelete: false, effect: "let Pulumi delete them" },
+  ])("changes nothing if it would fail at a protected resource, and says how to $effect", async (given) => {
+    const options = { protect: true, retainOnDelete: given.retainOnDelete };
+    const state = stateWith([claim("removed"), options], [claim("aliased"), options]);
+    const urn = /urn:[^"]*removed/.exec(state)?.[0] ?? "";
+    const { cli, calls, workspace } = await openOn({ exports: [state, state], live: [] });
+    writeFileSync(join(workspace.stateDir, "preview-error"), `error: resource "${urn}" cannot be deleted\n`);
+    expect((await failureOf(() => cli.up())).split("\n")).toEqual([
+      expect.stringContaining(given.effect),
+      `  pulumi state unprotect --stack dev ${urn}`,
+    ]);
+    expect(calls().filter((call) => call.startsWith("up "))).toEqual([]);
+  });
 
   test("adopts a stack from the direct engine only as a whole", async () => {
     const { cli, calls } = await openOn({ exports: [full], live: [inventory, here] });
