@@ -5,7 +5,7 @@ import { getPermitted } from "../../engine/kubernetes/read-objects.ts";
 import { readyContainers, revisionOf, runLabel } from "../../engine/kubernetes/workload-pods.ts";
 import { list } from "../../plan/util/index.ts";
 
-/** The revisions of each service's ready pods. */
+/** The revisions of each service's ready pods. A service without any pod has no entry. */
 export type Serving = ReadonlyMap<string, readonly string[]>;
 
 /** @returns undefined if the account cannot list pods */
@@ -19,12 +19,10 @@ export async function readServing(kubectl: Kubectl, config: Config): Promise<Ser
     .flatMap((items) => items ?? [])
     .filter(({ metadata }) => metadata.deletionTimestamp === undefined && metadata.labels?.[runLabel] === undefined);
   return new Map(
-    [...services.keys()].map((name) => [
-      name,
-      pods
-        .filter((pod) => pod.metadata.labels?.["app"] === name && readyContainers(pod).includes(name))
-        .map(revisionOf),
-    ]),
+    [...services.keys()].flatMap((name) => {
+      const own = pods.filter((pod) => pod.metadata.labels?.["app"] === name);
+      return own.length === 0 ? [] : [[name, own.filter((pod) => readyContainers(pod).includes(name)).map(revisionOf)]];
+    }),
   );
 }
 
@@ -48,9 +46,7 @@ export function servingLine(
     those((revision, earlier) => earlier.includes(revision)),
     those((revision, earlier) => !earlier.includes(revision)),
   ];
-  const down = [...now].flatMap(([name, revisions]) =>
-    revisions.length === 0 && (before.get(name) ?? []).length > 0 ? name : [],
-  );
+  const down = [...new Set([...before.keys(), ...now.keys()])].filter((name) => (now.get(name) ?? []).length === 0);
   if (replaced.length + down.length === 0 && old.length > 0) return `release ${numbers.old} serves`;
   const parts = [
     ...(down.length === 0 ? [] : [`nothing serves ${list(down)}`]),

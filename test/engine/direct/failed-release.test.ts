@@ -3,7 +3,8 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { PassThrough } from "node:stream";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { servingLine } from "../../../src/cli/releases/serving.ts";
+import { readServing, servingLine } from "../../../src/cli/releases/serving.ts";
+import type { Config } from "../../../src/config/parse.ts";
 import { applyPlan } from "../../../src/engine/direct/apply.ts";
 import type { Lease } from "../../../src/engine/inventory/lease.ts";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
@@ -157,11 +158,26 @@ test("a database that fails keeps its new version, even with rollback: true", as
   expect(running).toEqual(["postgres:500"]);
 });
 
-test.each([
-  [{ web: ["a"], worker: ["a"] }, "release 5 serves"],
-  [{ web: ["a"], worker: ["b"] }, "release 6 serves worker, release 5 serves web; undo it"],
-  [{ web: [], worker: ["a"] }, "nothing serves web, release 5 serves worker; undo it"],
-])("after a failure, the ready pods %j mean: %s", (now, line) => {
-  const before = new Map(Object.entries({ web: ["a"], worker: ["a"] }));
-  expect(servingLine(before, new Map(Object.entries<string[]>(now)), { old: 5, failed: 6 }, "undo it")).toBe(line);
+/** Reads a cluster with one pod for each of these services. A pod is ready unless its revision is `crashing`. */
+function servingOf(revisions: Record<string, string>) {
+  const pods = Object.entries(revisions).map(([app, revision]) =>
+    object("Pod", app, {
+      namespace: "apps",
+      metadata: { labels: { app, "pod-template-hash": revision } },
+      status: { containerStatuses: [{ name: app, ready: revision !== "crashing" }] },
+    }),
+  );
+  const config = { services: { web: {}, worker: {}, search: {} }, namespaces: { apps: "apps" } };
+  return readServing(new FakeCluster(pods).kubectl, config as unknown as Config);
+}
+
+test.each<[Record<string, string>, string]>([
+  [{ web: "a", worker: "a" }, "release 5 serves"],
+  [{ web: "a", worker: "b" }, "release 6 serves worker, release 5 serves web; undo it"],
+  [{ worker: "a" }, "nothing serves web, release 5 serves worker; undo it"],
+  [{ web: "crashing", worker: "a" }, "nothing serves web, release 5 serves worker; undo it"],
+  [{ web: "a", worker: "a", search: "crashing" }, "nothing serves search, release 5 serves web and worker; undo it"],
+])("after a failure, the pods %j mean: %s", async (pods, line) => {
+  const [before, now] = await Promise.all([servingOf({ web: "a", worker: "a" }), servingOf(pods)]);
+  expect(before && now && servingLine(before, now, { old: 5, failed: 6 }, "undo it")).toBe(line);
 });
