@@ -34,11 +34,15 @@ describe("an existing cluster", () => {
       // and Prometheus has fewer targets. The stack does not maintain the cluster's etcd, so those pods are deleted,
       // and with them the largest containers and a dashboard. The cluster's own network enforces policies.
       // Prometheus is exposed beyond this machine, so it accepts no OTLP, and the app and the gateway send it none.
+      // Alert messages no longer link to localhost.
       const etcdJobs = (kind: string, prefix = "") =>
         ["etcd-backup", "etcd-maintenance", "restore-drill"].map(
           (name) => `- ${kind} monitoring-agents/${prefix}${name}`,
         );
-      expect(changes(stdout).map((line) => line.split("  ")[0])).toEqual([
+      expect(
+        changes(stdout).map((line) => line.split("  ")[0]),
+        stdout,
+      ).toEqual([
         // Only the stack's own pods are restricted there.
         "~ admissionregistration.k8s.io/v1 ValidatingAdmissionPolicy quorum-dev-trusted-images",
         ...["apps", "monitoring", "monitoring-agents"].map((namespace) => `~ v1 LimitRange ${namespace}/quorum`),
@@ -53,6 +57,7 @@ describe("an existing cluster", () => {
           "monitoring-agents/allow-dns",
           "monitoring-agents/part-otel-agent",
         ].map((policy) => `~ networking.k8s.io/v1 NetworkPolicy ${policy}`),
+        "~ v1 Secret monitoring/alertmanager-config",
         ...[
           "dashboards-folder-cluster",
           "dashboards-site",
@@ -62,6 +67,7 @@ describe("an existing cluster", () => {
         ].map((name) => `~ v1 ConfigMap monitoring/${name}`),
         "~ apps/v1 Deployment apps/metricsdemo",
         "~ apps/v1 Deployment monitoring/otel-gateway",
+        "~ apps/v1 StatefulSet monitoring/alertmanager",
         "~ apps/v1 StatefulSet monitoring/prometheus",
         "- v1 ServiceAccount kube-system/kube-network-policies",
         "- rbac.authorization.k8s.io/v1 ClusterRole kube-network-policies",
