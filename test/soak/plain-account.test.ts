@@ -7,7 +7,7 @@ import { parse, parseDocument, stringify } from "yaml";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { dockerHost, toolPath } from "../../src/local/tools.ts";
 import { run } from "../../src/system/run.ts";
-import { eventually, kubeconfig, kubectl } from "../e2e/support/quorum.ts";
+import { eventually, kubeconfig, kubectl, succeed } from "../e2e/support/quorum.ts";
 import { projectRoot } from "../../src/system/paths.ts";
 
 /**
@@ -127,6 +127,8 @@ afterAll(async () => {
     await run("docker", ["rmi", "node:24"], { env: host === undefined ? {} : { DOCKER_HOST: host } });
     await run("userdel", ["--remove", account]);
   }
+  // The fake `kind` has replaced the dashboards' image in the registry, and later tests expect stack dev to have no pending change.
+  await succeed(["up"]);
 }, 600_000);
 
 it("an account without root gets its own app running with only the README's commands", async () => {
