@@ -48,8 +48,12 @@ export function servingLine(
   ];
   const down = [...new Set([...before.keys(), ...now.keys()])].filter((name) => (now.get(name) ?? []).length === 0);
   if (replaced.length + down.length === 0 && old.length > 0) return `release ${numbers.old} serves`;
+  // The advice stays for a service that was already down, because an earlier failed release may have caused that.
+  const stillDown = down.filter((name) => before.get(name)?.length === 0);
+  const newlyDown = down.filter((name) => !stillDown.includes(name));
   const parts = [
-    ...(down.length === 0 ? [] : [`nothing serves ${list(down)}`]),
+    ...(newlyDown.length === 0 ? [] : [`nothing serves ${list(newlyDown)}`]),
+    ...(stillDown.length === 0 ? [] : [`${list(stillDown)} ${stillDown.length === 1 ? "was" : "were"} already down`]),
     ...(replaced.length === 0 ? [] : [`release ${numbers.failed} serves ${list(replaced)}`]),
     ...(old.length === 0 ? [] : [`release ${numbers.old} serves ${list(old)}`]),
   ];

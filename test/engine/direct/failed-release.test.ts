@@ -181,3 +181,13 @@ test.each<[Record<string, string>, string]>([
   const [before, now] = await Promise.all([servingOf({ web: "a", worker: "a" }), servingOf(pods)]);
   expect(before && now && servingLine(before, now, { old: 5, failed: 6 }, "undo it")).toBe(line);
 });
+
+test("a failed release is not blamed for a service that was down before it", async () => {
+  const [before, now] = await Promise.all([
+    servingOf({ web: "a", worker: "a", search: "crashing" }),
+    servingOf({ web: "a", worker: "crashing", search: "crashing" }),
+  ]);
+  expect(before && now && servingLine(before, now, { old: 5, failed: 6 }, "undo it")).toBe(
+    "nothing serves worker, search was already down, release 5 serves web; undo it",
+  );
+});
