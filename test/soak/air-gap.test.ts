@@ -104,6 +104,8 @@ beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), "island-"));
   // Left over from an interrupted run.
   await iptables("--delete");
+  // Other stories push their own apps under the tag that this one bundles.
+  await succeed(["up"]);
   own = await OwnHosts.make({ name: "air-gap", hosts: { [host]: hostAddress }, images: ["busybox"] });
   await own.up();
   // The cluster is kept, without any objects of the stack that created it.

@@ -2,6 +2,8 @@ import { existsSync } from "node:fs";
 import { basename } from "node:path";
 import type { Workspace } from "../../system/files.ts";
 import { runProcess } from "../../system/process.ts";
+import { verboseOnly } from "../../system/progress.ts";
+import { RegistryError } from "../../oci/registry-error.ts";
 import type { Repository } from "../../oci/repository.ts";
 import { loadImage, type ToolCluster } from "../../local/tool-clusters.ts";
 import { pageContext, preparePage } from "../../program/dashboards-page.ts";
@@ -91,6 +93,7 @@ export class ImageProvider {
     }
     const before = await job.repository.find(job.contextTag);
     if (before.state === "found") {
+      await moveStackTag(job, before.digest, this.#settings.log);
       // Repeated, as the run that pushed the image may have been interrupted before this step.
       await this.#report(job, before.digest);
       return this.#outcome(resource, byDigest(job, before.digest), false);
@@ -164,6 +167,24 @@ export class ImageProvider {
 /** The build context of an image, as the program names it. */
 export function contextOf({ inputs }: ImageResource): string {
   return (inputs["build"] as { readonly context?: string } | undefined)?.context ?? ".";
+}
+
+/** `bundle` and `supply-chain` find an image by the stack's tag, so a reused image must get it like a new one. */
+async function moveStackTag(
+  { repository, reference, imageName }: ImageJob,
+  digest: string,
+  log: (line: string) => void,
+): Promise<void> {
+  try {
+    const tagged = await repository.find(reference.tag);
+    if (tagged.state === "found" && tagged.digest === digest) return;
+    const manifest = await repository.manifest(digest);
+    if (manifest !== undefined) await repository.putFound(manifest, reference.tag);
+  } catch (error) {
+    // Pods use the digest, so immutable tags or an account that may only pull must not stop the deployment.
+    if (!(error instanceof RegistryError)) throw error;
+    verboseOnly(log)(`${imageName} stays as it is, because ${error.reason}`);
+  }
 }
 
 function byDigest(job: ImageJob, digest: string): string {

@@ -2,11 +2,13 @@ import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, write
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Workspace } from "../../../src/system/files.ts";
 import { contextHash } from "../../../components/image/context-hash.ts";
 import { ImageProvider } from "../../../src/engine/images/image.ts";
 import { toolCluster } from "../../../src/local/tool-clusters.ts";
+import { digestOfBytes } from "../../../src/oci/repository.ts";
 import { type Registration, unknown } from "../../../src/engine/runtime/registration.ts";
 import { registration } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
@@ -494,5 +496,48 @@ describe("a build with BuildKit", () => {
     const { maker: images, said } = maker(workspace);
     expect((await images.make(image(host))).outputs["repoDigest"]).toBe(`${host}/quorum/app@${digest}`);
     expect(said.join("\n")).toContain("tags are immutable");
+  });
+});
+
+describe("an image that the registry already has", () => {
+  const [reused, reverted] = ['{"schemaVersion":2,"layers":[]}', '{"schemaVersion":2}'];
+
+  /** Makes the image while the tag `dev` names `tagged`, in a registry that answers each write with `status`. */
+  async function reuse(tagged: string | undefined, { status = 201, preview = false } = {}) {
+    let writes = 0;
+    const host = await registry((request, response) => {
+      const isStackTag = request.url?.endsWith("/manifests/dev") === true;
+      if (request.method === "PUT") {
+        void text(request).then((body) => {
+          writes++;
+          if (isStackTag && status === 201) tagged = body;
+          response.writeHead(status).end();
+        });
+        return true;
+      }
+      const body = isStackTag ? tagged : reused;
+      if (body === undefined) return false;
+      response.writeHead(200, { "docker-content-digest": digestOfBytes(Buffer.from(body)) }).end(body);
+      return true;
+    });
+    const { outputs } = await maker(checkout(), preview).maker.make(image(host));
+    expect(outputs["repoDigest"]).toBe(`${host}/quorum/app@${digestOfBytes(Buffer.from(reused))}`);
+    return { tagged, writes };
+  }
+
+  test.each([
+    ["after a change was reverted", reverted],
+    ["if another stack built it", undefined],
+  ])("gets the stack's tag %s", async (_, before) => {
+    expect(await reuse(before)).toEqual({ tagged: reused, writes: 1 });
+  });
+
+  test("is not tagged twice, nor in a preview", async () => {
+    expect((await reuse(reused)).writes).toBe(0);
+    expect((await reuse(reverted, { preview: true })).writes).toBe(0);
+  });
+
+  test.each([400, 403])("is deployed although the registry refuses the tag with %i", async (status) => {
+    expect(await reuse(reverted, { status })).toEqual({ tagged: reverted, writes: 1 });
   });
 });
