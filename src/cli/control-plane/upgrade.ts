@@ -1,5 +1,7 @@
-import { refuse } from "../../plan/util/index.ts";
+import { list, refuse } from "../../plan/util/index.ts";
+import type { HostFindings } from "../../plan/control-plane/members/index.ts";
 import { upgradeOf, upgradeOperation, upgradeProblems } from "../../plan/control-plane/operations/index.ts";
+import { pause } from "../../system/process.ts";
 import { checkRunningApp, deployRunningApp } from "./keep-app.ts";
 import { stageRelease } from "./prepare-hosts.ts";
 import { queryHosts } from "./run-operation.ts";
@@ -12,9 +14,8 @@ export async function upgrade(context: OperationContext, version: string): Promi
   const { controlPlane } = settings;
   // Problems that can be found without connecting to a host are reported first.
   refuse("the upgrade", upgradeProblems(controlPlane, plan, version, []));
-  const hosts = [...plan.hosts, ...plan.etcdHosts].map(({ name }) => name);
   const checkHosts = async (needsBinaries: boolean) => {
-    const found = await queryHosts(hosts, settings);
+    const found = await queryAfterRestarts(context);
     refuse("the upgrade", upgradeProblems(controlPlane, plan, version, found, needsBinaries));
     return found;
   };
@@ -29,4 +30,23 @@ export async function upgrade(context: OperationContext, version: string): Promi
     printLine(`the cluster runs Kubernetes ${version}; updating the stack's steps and kubeconfig`);
   // Also if nothing was left to upgrade: an earlier run may have ended during its deployment.
   if (!context.options.show) await deployRunningApp(context);
+}
+
+const restartSeconds = 60;
+
+/** Queries all hosts. An interrupted upgrade may leave etcd restarting, and such a member needs time, not a recovery. */
+async function queryAfterRestarts({ plan, settings }: OperationContext): Promise<HostFindings[]> {
+  const hosts = [...plan.hosts, ...plan.etcdHosts].map(({ name }) => name);
+  const mayBeRestarting = ({ host, etcd, unreachable, expired }: HostFindings): boolean =>
+    plan.members.includes(host) && etcd !== "answers" && unreachable === undefined && !expired;
+  let findings = await queryHosts(hosts, settings);
+  const down = findings.filter(mayBeRestarting).map(({ host }) => host);
+  if (down.length > 0)
+    printLine(`waiting up to ${restartSeconds} s for etcd on ${list(down)}, which may be restarting`);
+  const deadline = performance.now() + restartSeconds * 1000;
+  while (findings.some(mayBeRestarting) && performance.now() < deadline) {
+    await pause(3000);
+    findings = await queryHosts(hosts, settings);
+  }
+  return findings;
 }
