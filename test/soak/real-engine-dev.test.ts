@@ -42,13 +42,20 @@ interface Preview {
   readonly diagnostics?: readonly { readonly severity: string; readonly message: string }[];
 }
 
+/** `RealCli` causes these with any program: its providers are on the PATH, and the one for Kubernetes is older than the SDK. */
+const providerWarnings = [
+  /^warning: using pulumi-resource-\w+ from \$PATH at \S+\/real-engine-/,
+  /^warning: resource plugin kubernetes is expected to have version \S+ but has 4\.24\.1;/,
+];
+
 async function expectQuietPreview(): Promise<void> {
   const { stdout } = await succeed(["preview", "--json", ...own.flags()], cli.env);
   const { changeSummary, diagnostics = [] } = JSON.parse(stdout) as Preview;
   const { same = 0, ...changes } = changeSummary;
   expect(changes).toEqual({});
   expect(same).toBeGreaterThan(200);
-  expect(diagnostics.filter(({ severity }) => !severity.startsWith("info"))).toEqual([]);
+  const warnings = diagnostics.filter(({ severity }) => !severity.startsWith("info"));
+  expect(warnings.filter(({ message }) => !providerWarnings.some((known) => known.test(message)))).toEqual([]);
 }
 
 test("two previews after up have no change and no warning", async () => {
