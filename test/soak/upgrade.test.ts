@@ -57,16 +57,19 @@ describe("one host", () => {
     expect(up.stdout).toContain("controlPlane.endpoint");
   });
 
-  test("a rerun refuses an etcd that stays down, but waits for one that restarts", async () => {
+  test("a rerun waits for an etcd that restarts, and refuses one that stays down", async () => {
     const [manifest, aside] = ["/etc/kubernetes/manifests/etcd.yaml", "/etc/kubernetes/etcd.aside"];
-    await own.ssh(host, `mv ${manifest} ${aside}; while (: </dev/tcp/127.0.0.1/2379) 2>/dev/null; do sleep 1; done`);
-    expect((await own.tryOperate("upgrade", currentVersion)).stderr).toContain("has an etcd member that is down");
+    const stopEtcd = () =>
+      own.ssh(host, `mv ${manifest} ${aside}; while (: </dev/tcp/127.0.0.1/2379) 2>/dev/null; do sleep 1; done`);
+    await stopEtcd();
     const [{ stdout }] = await Promise.all([
       own.operate("upgrade", currentVersion),
       own.ssh(host, `sleep 20; mv ${aside} ${manifest}`),
     ]);
     expect(stdout).toContain(`for etcd on ${host}, which may be restarting`);
     expect(await serverVersion(own)).toBe(`v${currentVersion}`);
+    await stopEtcd();
+    expect((await own.tryOperate("upgrade", currentVersion)).stderr).toContain("has an etcd member that is down");
   });
 });
 
