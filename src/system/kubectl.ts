@@ -70,6 +70,8 @@ export const isForbidden = (error: unknown): boolean =>
 const outageSeconds = 60;
 /** Attempts until a cluster has responded once: behind its load balancer, it may not be running at all. */
 const firstAttempts = 3;
+/** An API server that starts forbids every request until it has read its roles, which takes less than this. */
+const startupSeconds = 15;
 /** A repeated `replace` is a conflict, which its callers expect anyway. */
 const idempotentVerbs = new Set(["get", "apply", "delete", "patch", "replace"]);
 
@@ -150,15 +152,22 @@ export class KubectlClient {
     const argv = args.toSpliced(end, 0, `--request-timeout=${timeoutSeconds ?? 30}s`);
     await this.#chooseServer();
     const proxied = await this.#readThroughProxy(args, call, timeoutSeconds ?? 30);
-    if (proxied !== undefined) {
+    if (proxied !== undefined && !mayBeStarting(proxied.stderr, false)) {
       this.#hasResponded = true;
       return proxied;
     }
     const ends = performance.now() + (timeoutSeconds ?? outageSeconds) * 1000;
+    let startupEnds: number | undefined;
     for (let tries = 1; ; tries++) {
       const result = await runProcess(this.#settings.path, this.#withCluster(argv), call);
       if (result.code !== 0 && call.signal?.aborted === true) return { ...result, stderr: "no answer in time" };
       const message = result.code === 0 ? "" : aboutApiServer(errorLines(result.stderr));
+      if (idempotent && mayBeStarting(message, tries > 1)) {
+        startupEnds ??= Math.min(ends, performance.now() + startupSeconds * 1000);
+        if (performance.now() > startupEnds) return result;
+        await sleep(1000);
+        continue;
+      }
       if (!noConnection.test(message) && !transient.test(message)) {
         this.#hasResponded = true;
         // The first request is kubectl's own: a login plugin may wait for the user, and a cluster that is down is waited for only once.
@@ -251,6 +260,12 @@ function aboutApiServer(lines: readonly string[]): string {
   const ofOthers =
     /failed calling webhook|conversion webhook|admission webhook|error trying to reach service|readyz check failed|" is invalid: /;
   return lines.filter((line) => !ofOthers.test(line)).join("\n");
+}
+
+/** Whether a missing permission suggests that the API server is starting: it was just down, or it refuses kubeadm's administrator. */
+function mayBeStarting(message: string, wasDown: boolean): boolean {
+  const [, user] = /forbidden: User "([^"]+)" cannot /.exec(message) ?? [];
+  return user !== undefined && (wasDown || user === "kubernetes-admin");
 }
 
 /** Nothing responds at the cluster's address. */

@@ -57,19 +57,24 @@ describe("one host", () => {
     expect(up.stdout).toContain("controlPlane.endpoint");
   });
 
-  test("a rerun waits for an etcd that restarts, and refuses one that stays down", async () => {
+  test("a rerun waits for an etcd that restarts, refuses one that stays down, and finishes once it is back", async () => {
     const [manifest, aside] = ["/etc/kubernetes/manifests/etcd.yaml", "/etc/kubernetes/etcd.aside"];
     const stopEtcd = () =>
       own.ssh(host, `mv ${manifest} ${aside}; while (: </dev/tcp/127.0.0.1/2379) 2>/dev/null; do sleep 1; done`);
+    const upgradeWhileEtcdReturns = async () => {
+      const [{ stdout }] = await Promise.all([
+        own.operate("upgrade", currentVersion),
+        own.ssh(host, `sleep 20; mv ${aside} ${manifest}`),
+      ]);
+      expect(stdout).toContain(`for etcd on ${host}, which may be restarting`);
+      expect(await serverVersion(own)).toBe(`v${currentVersion}`);
+    };
     await stopEtcd();
-    const [{ stdout }] = await Promise.all([
-      own.operate("upgrade", currentVersion),
-      own.ssh(host, `sleep 20; mv ${aside} ${manifest}`),
-    ]);
-    expect(stdout).toContain(`for etcd on ${host}, which may be restarting`);
-    expect(await serverVersion(own)).toBe(`v${currentVersion}`);
+    await upgradeWhileEtcdReturns();
     await stopEtcd();
     expect((await own.tryOperate("upgrade", currentVersion)).stderr).toContain("has an etcd member that is down");
+    // By now the API server fails its liveness probe, so it restarts during the next run.
+    await upgradeWhileEtcdReturns();
   });
 });
 

@@ -46,3 +46,36 @@ describe("an API server that is down", () => {
     expect(await failureOf(() => read(failing("1", output)))).toBe(output);
   });
 });
+
+describe("an API server that has not read its roles yet", () => {
+  const forbids = (user: string) =>
+    `Error from server (Forbidden): configmaps "settings" is forbidden: User "${user}" cannot get resource "configmaps"`;
+
+  /** Reads an object; the first calls fail with these errors. */
+  function readAfter(errors: string[]) {
+    const counter = join(temporaryDirectory(), "calls");
+    const cases = errors.map((error, index) => `${index + 1}) echo '${error}' >&2; exit 1;;`).join(" ");
+    const path = fakeProgram("kubectl", `echo >>${counter}; case $(($(wc -l <${counter}))) in ${cases} esac`);
+    return new Kubectl({ path, access: { context: "c" } }).get([identityOf(settings)]);
+  }
+
+  test("is awaited if it refuses kubeadm's administrator", async () => {
+    expect(await readAfter([forbids("kubernetes-admin")])).toEqual([]);
+  });
+
+  test("is awaited if it refuses any account right after an outage", async () => {
+    expect(await readAfter(["unexpected EOF", forbids("ci")])).toEqual([]);
+  });
+
+  test("is not assumed without an outage", async () => {
+    expect(await failureOf(() => readAfter([forbids("ci")]))).toBe(forbids("ci"));
+  });
+
+  test("is not assumed if the refusal lasts", async () => {
+    let now = 0;
+    const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 10_000));
+    onTestFinished(() => clock.mockRestore());
+    const refusal = forbids("kubernetes-admin");
+    expect(await failureOf(() => readAfter([refusal, refusal, refusal]))).toBe(refusal);
+  });
+});
