@@ -1,6 +1,7 @@
 import { isMapping, mapOf, mapValues } from "../plan/util/index.ts";
 
-const kubelet = {
+/** The settings that the kubelet of a local host needs. */
+export const localKubelet = {
   failCgroupV1: false,
   cgroupDriver: "cgroupfs",
   failSwapOn: false,
@@ -33,7 +34,7 @@ export function withLocalDefaults(controlPlane: unknown): unknown {
     ignorePreflightErrors: ["SystemVerification"],
     ...controlPlane,
     ...(isMapping(hosts) && { hosts: mapValues(mapOf(hosts), withCgroup) }),
-    kubelet: over(kubelet, controlPlane["kubelet"]),
+    kubelet: over(localKubelet, controlPlane["kubelet"]),
     // 0 keeps the current limit, which cannot be set inside a network namespace.
     kubeProxy: over({ conntrack: { maxPerCore: 0 } }, controlPlane["kubeProxy"]),
   };

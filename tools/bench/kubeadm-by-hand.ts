@@ -1,3 +1,4 @@
+import { localKubelet } from "../../src/config/local-defaults.ts";
 import { planControlPlane } from "../../src/plan/control-plane/index.ts";
 import { networkScript } from "../../src/plan/control-plane/steps/index.ts";
 import type { StepContext } from "../../src/plan/control-plane/layout/index.ts";
@@ -52,13 +53,7 @@ export async function startManually(own: OwnHosts): Promise<void> {
       imageRepository: mirror,
       dns: { imageRepository: `${mirror}/coredns` },
     },
-    {
-      apiVersion: "kubelet.config.k8s.io/v1beta1",
-      kind: "KubeletConfiguration",
-      failCgroupV1: false,
-      cgroupDriver: "cgroupfs",
-      failSwapOn: false,
-    },
+    { apiVersion: "kubelet.config.k8s.io/v1beta1", kind: "KubeletConfiguration", ...localKubelet },
     { apiVersion: "kubeproxy.config.k8s.io/v1alpha1", kind: "KubeProxyConfiguration", conntrack: { maxPerCore: 0 } },
   ];
   const init = `kubeadm init --config /etc/kubernetes/kubeadm.yaml --upload-certs`;
