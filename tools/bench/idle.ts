@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { toolPath } from "../../src/local/tools.ts";
+import { blackboxExporter } from "../../src/plan/catalog/index.ts";
 import { refuseWithoutCluster } from "./local-cluster-times.ts";
 import { anonymousMiB, cpuSeconds } from "./container-cpu.ts";
 import { admission, compared, copiesOf, copyLabel, renderDev } from "./idle-copies.ts";
@@ -49,10 +50,8 @@ export async function benchIdle({ rounds: minutes = 10, log }: BenchOptions): Pr
     const isMet = sumNow.cpuSeconds <= aim * sumBefore.cpuSeconds && sumNow.memoryMiB <= aim * sumBefore.memoryMiB;
     const total = rowOf("together", minutes * 60, sumBefore, sumNow);
     const remark = `${total.remark}; aim ≤ ${aim}: ${isMet ? "met" : "missed"}`;
-    return [
-      ...rows,
-      { ...total, remark, note: `both Prometheus scrape ${targets} targets; memory is the mean, not the peak` },
-    ];
+    const note = `both Prometheus scrape ${targets} targets, and today's also the site checks; memory is the mean, not the peak`;
+    return [...rows, { ...total, remark, note }];
   } finally {
     await remove();
   }
@@ -78,10 +77,11 @@ async function measure(cluster: Cluster, namespace: string, seconds: number): Pr
   }));
 }
 
-/** @throws unless both Prometheus reach as many targets */
+/** @throws unless both Prometheus reach as many targets, apart from the site checks, which the baseline does not have */
 async function sameTargets(cluster: Cluster): Promise<number> {
+  const reached = `sum(max_over_time(up{job!="${blackboxExporter.job}"}[2m]))`;
   const [before, now = 0] = await Promise.all(
-    Object.values(namespaces).map((namespace) => cluster.number("sum(max_over_time(up[2m]))", "prometheus", namespace)),
+    Object.values(namespaces).map((namespace) => cluster.number(reached, "prometheus", namespace)),
   );
   if (before !== now) throw new Error(`Prometheus of ${baseline} reaches ${before} targets, but today's ${now}`);
   return now;
