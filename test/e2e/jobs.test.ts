@@ -14,8 +14,7 @@ describe("the sample's jobs", () => {
   });
 
   it("wake it immediately on request, and log the result", async () => {
-    const before = (await calls()) ?? 0;
-    const { stdout } = await succeed(["job", "run", "run-api-job"]);
+    const { before, stdout } = await runBetweenScheduledRuns();
     expect(stdout).toMatch(/\/api\/job\/run\/wakeUp attempt 1 of 4: 200 after \d+ ms/);
     expect(stdout).toMatch(/^Job apps\/run-api-job-run-\w+ succeeded$/m);
     await eventually("one call more in the counter", 30, async () => ((await calls()) ?? 0) > before || undefined);
@@ -42,6 +41,14 @@ describe("the alerts on jobs", () => {
     expect(await query('quorum:cronjob_max_age_seconds{cronjob="run-api-job"}')).toBe(60 + 200 + 600);
   });
 });
+
+/** While a scheduled run is active, `job run` follows it and starts none. That run has ended when the command returns. */
+async function runBetweenScheduledRuns(attempts = 3) {
+  const before = (await calls()) ?? 0;
+  const { stdout } = await succeed(["job", "run", "run-api-job"]);
+  const hasFollowed = /^following Job apps\/run-api-job-\d+, which is already running/m.test(stdout);
+  return hasFollowed && attempts > 1 ? runBetweenScheduledRuns(attempts - 1) : { before, stdout };
+}
 
 /** Pi rounded to this many digits, by Machin's formula in integers. */
 function pi(digits: number): string {
