@@ -63,7 +63,7 @@ async function benchHosts(
     return [
       {
         ...row(name, [up]),
-        note: "with checks, hardening, encryption and, for 3, the load balancer; and the stack's 26 objects",
+        note: "with checks, hardening, encryption and, for 3, the load balancer; the stack's objects and first backup",
       },
       {
         ...row(`kubeadm by hand, ${what}`, [isManual]),
