@@ -43,7 +43,7 @@ describe("the alerts on jobs", () => {
 });
 
 /** While a scheduled run is active, `job run` follows it and starts none. That run has ended when the command returns. */
-async function runBetweenScheduledRuns(attempts = 3) {
+async function runBetweenScheduledRuns(attempts = 3): Promise<{ before: number; stdout: string }> {
   const before = (await calls()) ?? 0;
   const { stdout } = await succeed(["job", "run", "run-api-job"]);
   const hasFollowed = /^following Job apps\/run-api-job-\d+, which is already running/m.test(stdout);
