@@ -1,5 +1,6 @@
 # All third-party images, for linux/amd64 and linux/arm64. `recipe` is the local build that stands in for an image if no registry is
-# reachable; `recipeTag` is the version of that build, if it is another one.
+# reachable; `recipeTag` is the version of that build, if it is another one. A Go module's version may have no image: take a tag from
+# its publisher's chart, manual or release notes, and check it with `npm run pins`.
 kube-apiserver: { image: registry.k8s.io/kube-apiserver, tag: v1.37.2, recipe: kube-apiserver }
 kube-controller-manager:
   { image: registry.k8s.io/kube-controller-manager, tag: v1.37.2, recipe: kube-controller-manager }
@@ -32,7 +33,7 @@ keepalived: { image: docker.io/osixia/keepalived, tag: 2.3.4, recipe: keepalived
 # In no package registry, so it has no recipe.
 kube-vip: { image: ghcr.io/kube-vip/kube-vip, tag: v1.0.2 }
 rclone: { image: docker.io/rclone/rclone, tag: 1.75.2, recipe: rclone, recipeTag: 1.60.1 }
-registry: { image: docker.io/library/registry, tag: 3.1.3, recipe: registry }
+registry: { image: docker.io/library/registry, tag: 3.1.2, recipe: registry, recipeTag: 3.1.3 }
 traefik: { image: docker.io/library/traefik, tag: v3.7.13, recipe: traefik }
 cert-manager-controller:
   { image: quay.io/jetstack/cert-manager-controller, tag: v1.21.3, recipe: cert-manager-controller }
@@ -63,7 +64,9 @@ postgres-exporter: { image: quay.io/prometheuscommunity/postgres-exporter, tag: 
 redis-exporter: { image: docker.io/oliver006/redis_exporter, tag: v1.99.0, recipe: redis-exporter }
 kube-state-metrics:
   { image: registry.k8s.io/kube-state-metrics/kube-state-metrics, tag: v2.20.0, recipe: kube-state-metrics }
-victoria-logs: { image: docker.io/victoriametrics/victoria-logs, tag: v1.52.2, recipe: victoria-logs }
+# The patch releases of v1.52 have no public image.
+victoria-logs:
+  { image: docker.io/victoriametrics/victoria-logs, tag: v1.53.0, recipe: victoria-logs, recipeTag: v1.52.2 }
 opentelemetry-collector:
   { image: docker.io/otel/opentelemetry-collector-contrib, tag: 0.164.0, recipe: opentelemetry-collector }
 # The web server of the dashboard page, which is the base of its image.

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { mapValues } from "../../src/plan/util/index.ts";
 import { imageCatalog } from "../../src/config/parse.ts";
 import { zipkinJar } from "../../src/local/jars.ts";
 import { partDirectory, parts, partVersion, type ToolchainPartName } from "../../src/local/toolchain/parts.ts";
@@ -46,33 +47,33 @@ describe("the toolchain's components", () => {
   });
 
   test("a locally built image has the version of the component that it is built from", () => {
-    const catalog = imageCatalog();
+    const catalog = mapValues(imageCatalog(), ({ tag, recipeTag = tag }) => recipeTag);
     const kubernetes = partVersion("kubernetes", false);
     for (const name of ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"])
-      expect(catalog[name]?.tag).toBe(kubernetes);
-    expect(`v${catalog["etcd"]?.tag}`).toBe(`${partVersion("etcd")}-0`);
-    expect(catalog["coredns"]?.tag).toBe(partVersion("coredns"));
+      expect(catalog[name]).toBe(kubernetes);
+    expect(`v${catalog["etcd"]}`).toBe(`${partVersion("etcd")}-0`);
+    expect(catalog["coredns"]).toBe(partVersion("coredns"));
     // The previous minor version is the starting point of the upgrade test.
     const minor = (version: string) => Number(version.split(".")[1]);
     expect(minor(partVersion("kubernetes-previous"))).toBe(minor(kubernetes) - 1);
-    expect(catalog["kube-network-policies"]?.recipeTag).toBe(partVersion("kube-network-policies"));
-    expect(catalog["metrics-server"]?.tag).toBe(partVersion("metrics-server"));
-    expect(catalog["kube-state-metrics"]?.tag).toBe(partVersion("kube-state-metrics"));
-    expect(catalog["victoria-logs"]?.tag).toBe(partVersion("victoria-logs"));
-    expect(catalog["local-path-provisioner"]?.tag).toBe(partVersion("local-path-provisioner"));
-    expect(catalog["traefik"]?.tag).toBe(partVersion("traefik"));
-    expect(catalog["oauth2-proxy"]?.tag).toBe(partVersion("oauth2-proxy"));
-    expect(`v${catalog["caddy"]?.tag}`).toBe(partVersion("caddy", false));
-    for (const image of ["istiod", "istio-proxy", "istio-cni"]) expect(catalog[image]?.tag).toBe(istioRelease);
-    expect(`v${catalog["opentelemetry-collector"]?.tag}`).toBe(partVersion("opentelemetry-collector"));
-    expect(zipkinJar.coordinates).toBe(`io.zipkin:zipkin-server:${catalog["zipkin"]?.tag}:jar:exec`);
+    expect(catalog["kube-network-policies"]).toBe(partVersion("kube-network-policies"));
+    expect(catalog["metrics-server"]).toBe(partVersion("metrics-server"));
+    expect(catalog["kube-state-metrics"]).toBe(partVersion("kube-state-metrics"));
+    expect(catalog["victoria-logs"]).toBe(partVersion("victoria-logs"));
+    expect(catalog["local-path-provisioner"]).toBe(partVersion("local-path-provisioner"));
+    expect(catalog["traefik"]).toBe(partVersion("traefik"));
+    expect(catalog["oauth2-proxy"]).toBe(partVersion("oauth2-proxy"));
+    expect(`v${catalog["caddy"]}`).toBe(partVersion("caddy", false));
+    for (const image of ["istiod", "istio-proxy", "istio-cni"]) expect(catalog[image]).toBe(istioRelease);
+    expect(`v${catalog["opentelemetry-collector"]}`).toBe(partVersion("opentelemetry-collector"));
+    expect(zipkinJar.coordinates).toBe(`io.zipkin:zipkin-server:${catalog["zipkin"]}:jar:exec`);
     // Prometheus versions its Go module as 0.316.0 for release 3.16.0.
     expect(partVersion("prometheus")).toBe("v0.316.0");
-    expect(catalog["prometheus"]?.tag).toBe("v3.16.0");
+    expect(catalog["prometheus"]).toBe("v3.16.0");
     for (const name of ["node-exporter", "blackbox-exporter", "postgres-exporter", "redis-exporter"] as const)
-      expect(catalog[name]?.tag).toBe(partVersion(name));
-    expect(`v${catalog["registry"]?.tag}`).toBe(partVersion("registry"));
-    expect(catalog["node"]?.tag).toBe(`${process.version.slice(1)}-bookworm-slim`);
+      expect(catalog[name]).toBe(partVersion(name));
+    expect(`v${catalog["registry"]}`).toBe(partVersion("registry"));
+    expect(catalog["node"]).toBe(`${process.version.slice(1)}-bookworm-slim`);
   });
 });
 
@@ -83,4 +84,11 @@ test.each([
   let tried = 0;
   const build = () => Promise.reject(new Error(`${reason} ${++tried}`));
   await expect(withRetries(build)).rejects.toThrow(`${reason} ${tries}`);
+});
+
+test.each([
+  ["victoria-logs", /^v1\.52\.[1-9]/],
+  ["registry", /^3\.1\.3$/],
+])("%s is not pinned to a version that is known only as a Go module", (name, versions) => {
+  expect(imageCatalog()[name]?.tag).not.toMatch(versions);
 });
