@@ -1,4 +1,13 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, relative, sep } from "node:path";
 import { parseJson } from "../plan/util/index.ts";
 
@@ -26,12 +35,15 @@ export function writeAtomically(path: string, content: string | Uint8Array, mode
   renameSync(temporary, path);
 }
 
-/** Runs work in a new directory, whose path starts with a prefix, and deletes that directory afterwards. */
+/**
+ * Runs work in a new directory, whose path starts with a prefix, and deletes that directory afterwards. The work gets the real path, which is
+ * the one that other programs report: on macOS, temporary files are behind a link.
+ */
 export async function inTemporaryDirectory<Result>(
   prefix: string,
   work: (directory: string) => Result | Promise<Result>,
 ): Promise<Result> {
-  const directory = mkdtempSync(prefix);
+  const directory = realpathSync.native(mkdtempSync(prefix));
   try {
     return await work(directory);
   } finally {

@@ -21,3 +21,13 @@ export function installedPackage(project: string, name = "quorum"): string | und
   const found = nearestWith(project, [path]);
   return found && join(found, path);
 }
+
+/** By lock file. One of npm beside another is usually left over. */
+const managers = { "pnpm-lock.yaml": "pnpm", "yarn.lock": "yarn", "package-lock.json": "npm" } as const;
+
+export const lockFiles: readonly string[] = Object.keys(managers);
+
+/** The package manager whose lock file is in a directory; npm without any. */
+export function packageManagerOf(directory: string): "npm" | "pnpm" | "yarn" {
+  return Object.entries(managers).find(([file]) => existsSync(join(directory, file)))?.[1] ?? "npm";
+}

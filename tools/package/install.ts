@@ -1,8 +1,9 @@
-import { cpSync, existsSync, globSync, mkdirSync, statSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, globSync, mkdirSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { inTemporaryDirectory, pathFrom } from "../../src/system/files.ts";
-import { installedPackage, runPackageManager } from "../../src/system/package-manager.ts";
+import { isInside } from "../../src/cli/diff/base.ts";
+import { inTemporaryDirectory } from "../../src/system/files.ts";
+import { installedPackage, packageManagerOf, runPackageManager } from "../../src/system/package-manager.ts";
 
 /** @throws unless `directory` can become a project: it is outside the checkout, and only its last part may be new */
 export function checkDestination(checkout: string, directory: string): void {
@@ -10,7 +11,8 @@ export function checkDestination(checkout: string, directory: string): void {
   const existing = existsSync(directory) ? directory : dirname(directory);
   const fix = "name a directory in your app's repository, such as ../shop/deploy";
   if (!isDirectory(existing)) throw new Error(`${existing} is not a directory; ${fix}`);
-  if (!pathFrom(checkout, directory).startsWith("..")) throw new Error(`${directory} is in quorum's clone; ${fix}`);
+  if (isInside(realpathSync.native(checkout), realpathSync.native(existing)))
+    throw new Error(`${directory} is in quorum's clone; ${fix}`);
 }
 
 /**
@@ -34,8 +36,7 @@ export async function installPackage(
   // Without a package.json of its own, npm would install into the nearest directory above that has one.
   const manifest = join(directory, "package.json");
   if (!existsSync(manifest)) writeFileSync(manifest, '{\n  "private": true\n}\n');
-  const has = (lockFile: string): boolean => existsSync(join(directory, lockFile));
-  const manager = has("pnpm-lock.yaml") ? "pnpm" : has("yarn.lock") ? "yarn" : "npm";
+  const manager = packageManagerOf(directory);
   await succeed(manager, ["add", "-D", `./${archive}`], directory);
   if (installedPackage(directory) === undefined)
     throw new Error(

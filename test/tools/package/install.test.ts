@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, realpathSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { checkDestination, installPackage } from "../../../tools/package/install.ts";
@@ -51,9 +51,34 @@ it("writes nothing if the build fails", async () => {
 
 it("refuses a mistyped path, a file, and a directory of the clone", () => {
   const { user, deploy } = app();
-  expect(() => checkDestination("/clone", deploy)).not.toThrow();
-  expect(() => checkDestination("/clone", join(deploy, "below"))).toThrow(`${deploy} is not a directory`);
-  expect(() => checkDestination("/clone", join(user.directory, "package.json"))).toThrow("is not a directory");
+  expect(() => checkDestination(import.meta.dirname, deploy)).not.toThrow();
+  expect(() => checkDestination(import.meta.dirname, join(deploy, "below"))).toThrow(`${deploy} is not a directory`);
+  expect(() => checkDestination(import.meta.dirname, join(user.directory, "package.json"))).toThrow(
+    "is not a directory",
+  );
   for (const path of [deploy, user.directory])
     expect(() => checkDestination(user.directory, path)).toThrow("is in quorum's clone");
+});
+
+it("builds at a real path, which the bundler needs, if TMPDIR and the target are links", async () => {
+  const { user, deploy } = app();
+  await user.shell("mkdir '../my tmp' && ln -s 'my tmp' ../tmp && ln -s 'my shop' ../link");
+  vi.stubEnv("TMPDIR", join(user.directory, "../tmp"));
+  await installPackage(join(user.directory, "../link/deploy"), async (out) => {
+    await build("1.0.0")(out);
+    expect(out).toBe(realpathSync(out));
+  });
+  expect(existsSync(join(deploy, "node_modules/quorum"))).toBe(true);
+  expect(user.read("deploy/package.json")).toContain('"file:quorum-1.0.0.tgz"');
+}, 120_000);
+
+it("follows links to tell whether a directory is in the clone", () => {
+  const { user, deploy } = app();
+  const [link, outside] = [join(user.directory, "../link"), join(user.directory, "outside")];
+  symlinkSync(user.directory, link);
+  symlinkSync("..", outside);
+  expect(() => checkDestination(link, deploy)).toThrow("is in quorum's clone");
+  for (const path of [join(link, "deploy"), join(user.directory, "..deploy")])
+    expect(() => checkDestination(user.directory, path)).toThrow("is in quorum's clone");
+  expect(() => checkDestination(user.directory, join(outside, "deploy"))).not.toThrow();
 });
