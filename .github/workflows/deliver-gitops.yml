@@ -39,6 +39,7 @@ jobs:
           node-version: 24.21.0
           package-manager-cache: false
       - name: Log in to the registry
+        shell: bash
         run: printf '%s' "$REGISTRY_TOKEN" | docker login "$REGISTRY" --username "$REGISTRY_USER" --password-stdin
         env:
           REGISTRY: ${{ vars.REGISTRY }}

@@ -20,6 +20,10 @@ on:
         description: Whether a person must agree. If the environment has no required reviewers, only a run that was started by hand deploys.
         type: boolean
         default: false
+      runner:
+        description: The runner, which must have the architecture of the images that it builds.
+        type: string
+        default: ubuntu-24.04
       directory:
         description: The directory of Pulumi.yaml.
         type: string
@@ -40,20 +44,17 @@ on:
 # The job has the permissions that its caller grants: `contents: read`, `id-token: write`, for the label `pull-requests: read`, and for
 # `approval` `actions: read`. If this file asked for the last two, GitHub would reject every caller that does not grant them.
 
-defaults:
-  run:
-    shell: bash
-
 env:
   INSTALL: ${{ inputs.install }}
 
 jobs:
   deploy:
     name: ${{ inputs.environment }}
-    runs-on: ubuntu-24.04
+    runs-on: ${{ inputs.runner }}
     timeout-minutes: 180
     defaults:
       run:
+        shell: bash
         working-directory: ${{ inputs.directory }}
     environment: ${{ inputs.environment }}
     # No up is cancelled: neither one that runs, which would leave a stack half changed, nor one that waits.

@@ -30,10 +30,6 @@ on:
 
 permissions: {}
 
-defaults:
-  run:
-    shell: bash
-
 env:
   INSTALL: ${{ inputs.install }}
 
@@ -44,6 +40,7 @@ jobs:
     timeout-minutes: 60
     defaults:
       run:
+        shell: bash
         working-directory: ${{ inputs.directory }}
     environment: ${{ inputs.environment }}
     permissions:

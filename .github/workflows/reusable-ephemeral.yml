@@ -16,6 +16,10 @@ on:
         description: On a schedule, stacks are deleted whose last change is that long ago.
         type: string
         default: 14d
+      runner:
+        description: The runner, which must have the architecture of the images that it builds.
+        type: string
+        default: ubuntu-24.04
       directory:
         description: The directory of Pulumi.yaml.
         type: string
@@ -32,10 +36,6 @@ on:
 
 permissions: {}
 
-defaults:
-  run:
-    shell: bash
-
 env:
   INSTALL: ${{ inputs.install }}
 
@@ -45,10 +45,11 @@ jobs:
     if: >-
       github.event_name != 'pull_request' ||
       (github.event.pull_request.head.repo.full_name == github.repository && github.actor != 'dependabot[bot]')
-    runs-on: ubuntu-24.04
+    runs-on: ${{ inputs.runner }}
     timeout-minutes: 60
     defaults:
       run:
+        shell: bash
         working-directory: ${{ inputs.directory }}
     environment: ephemeral
     permissions:

@@ -30,10 +30,6 @@ on:
 
 permissions: {}
 
-defaults:
-  run:
-    shell: bash
-
 env:
   INSTALL: ${{ inputs.install }}
 
@@ -45,6 +41,7 @@ jobs:
     timeout-minutes: 30
     defaults:
       run:
+        shell: bash
         working-directory: ${{ inputs.directory }}
     permissions:
       contents: read
@@ -82,6 +79,7 @@ jobs:
     timeout-minutes: 10
     defaults:
       run:
+        shell: bash
         working-directory: ${{ inputs.directory }}
     permissions:
       actions: read
@@ -124,6 +122,7 @@ jobs:
     timeout-minutes: 30
     defaults:
       run:
+        shell: bash
         working-directory: ${{ inputs.directory }}
     strategy:
       fail-fast: false

@@ -5,24 +5,44 @@ import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { onTestFinished } from "vitest";
 import { parse } from "yaml";
+import { shellQuote } from "../../src/plan/util/index.ts";
 import { packageRoot } from "../../src/system/paths.ts";
 import { temporaryWorkspace } from "./temporary-files.ts";
 
 interface Steps {
-  readonly steps?: readonly { readonly name?: string; readonly run?: string }[];
+  readonly defaults?: { readonly run?: { readonly shell?: string } };
+  readonly steps?: readonly { readonly name?: string; readonly run?: string; readonly shell?: string }[];
 }
 
-/** The script of a step of a workflow or an action. @param file below .github/ */
-export function stepScript(file: string, name: string): string {
-  const { jobs = {}, runs = {} } = parse(readFileSync(join(packageRoot, ".github", file), "utf8")) as {
+/** How GitHub's runner starts a script on Linux, by the step's `shell`. */
+const shells = new Map<string | undefined, string>([
+  [undefined, "bash -e"],
+  ["bash", "bash --noprofile --norc -eo pipefail"],
+]);
+
+/** The scripts of a workflow or an action, each with its shell. A job's `defaults.run` replaces all of the workflow's. */
+export function scriptSteps(file: string): { name: string | undefined; run: string; shell: string | undefined }[] {
+  const {
+    jobs = {},
+    runs = {},
+    defaults,
+  } = parse(readFileSync(join(packageRoot, ".github", file), "utf8")) as Steps & {
     jobs?: Record<string, Steps>;
     runs?: Steps;
   };
-  const script = [runs, ...Object.values(jobs)]
-    .flatMap(({ steps = [] }) => steps)
-    .find((step) => step.name === name)?.run;
-  if (script === undefined) throw new Error(`${file} has no script "${name}"`);
-  return script;
+  return [runs, ...Object.values(jobs)].flatMap((job) =>
+    (job.steps ?? []).flatMap(({ name, run, shell = (job.defaults?.run ?? defaults?.run)?.shell }) =>
+      run === undefined ? [] : { name, run, shell },
+    ),
+  );
+}
+
+/** A command line that replaces its shell with that of a step, and runs the step's script. @param file below .github/ */
+export function stepScript(file: string, name: string): string {
+  const step = scriptSteps(file).find((each) => each.name === name);
+  const shell = shells.get(step?.shell);
+  if (step === undefined || shell === undefined) throw new Error(`${file} has no script "${name}" for bash`);
+  return `exec ${shell} -c ${shellQuote(step.run)}`;
 }
 
 /** The values that steps have written to GITHUB_ENV or GITHUB_OUTPUT. */

@@ -49,7 +49,7 @@ it("the restore drill's report shows both outputs, and fails if either command f
 });
 
 const takeKey = (cwd: string, env: Record<string, string>) =>
-  runProcess("bash", ["-eo", "pipefail", "-c", stepScript("actions/login/action.yml", "Hosts")], { cwd, env });
+  runProcess("bash", ["-c", stepScript("actions/login/action.yml", "Hosts")], { cwd, env });
 
 it("the hosts' SSH key is loaded into an agent for this run if the stack specifies no file", async () => {
   const cwd = temporaryDirectory();
@@ -74,7 +74,7 @@ it.each(["keys/id", "~/keys/id"])("the hosts' SSH key is written where the stack
 async function runStep(file: string, name: string, variables: Record<string, string>, cwd = temporaryDirectory()) {
   const { env } = await fakeGitHub();
   const script = stepScript(file, name);
-  const ended = await runProcess("bash", ["-eo", "pipefail", "-c", script], { cwd, env: { ...env, ...variables } });
+  const ended = await runProcess("bash", ["-c", script], { cwd, env: { ...env, ...variables } });
   return { ...ended, env: writtenValues(env.GITHUB_ENV), outputs: writtenValues(env.GITHUB_OUTPUT) };
 }
 

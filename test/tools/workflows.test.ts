@@ -4,6 +4,10 @@ import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { checkSteps } from "../../tools/check-steps.ts";
 import { packageRoot } from "../../src/system/paths.ts";
+import { runProcess } from "../../src/system/process.ts";
+import { fakeProgram } from "../support/fake-program.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
+import { scriptSteps, stepScript } from "../support/workflow-steps.ts";
 
 const directory = join(packageRoot, ".github/workflows");
 
@@ -240,4 +244,17 @@ describe("permissions", () => {
       with: { environment: "prod", "images-from": "dev" },
     });
   });
+});
+
+test("a refused preview fails its step, and the comment gets the reason", async () => {
+  fakeProgram("npx", "echo refused >&2; exit 3");
+  const env = { RUNNER_TEMP: temporaryDirectory(), STACK: "prod" };
+  const script = stepScript("workflows/reusable-review.yml", "Preview, with the images that run");
+  expect((await runProcess("bash", ["-c", script], { env })).code).toBe(3);
+  expect(readFileSync(join(env.RUNNER_TEMP, "Preview of prod.txt"), "utf8")).toBe("refused\n");
+});
+
+test("each script with a pipe has the shell that turns on pipefail", () => {
+  const steps = files.flatMap((file) => scriptSteps(`workflows/${file}`));
+  expect(steps.filter(({ run, shell }) => /(?<!\|)\|(?!\|)/.test(run) && shell !== "bash")).toEqual([]);
 });
