@@ -3,23 +3,26 @@ import { dirname, join } from "node:path";
 import { isProduction } from "../../../policy/check-policy.ts";
 import { stringify } from "yaml";
 import { isEphemeral } from "../../config/ephemeral.ts";
-import { readStackSource } from "../../engine/stack-file/read-stack.ts";
-import { list, mapOf } from "../../plan/util/index.ts";
+import { parseValues } from "../../engine/stack-file/load-stack.ts";
+import { readStack, readStackSource } from "../../engine/stack-file/read-stack.ts";
+import { attempt, list, mapOf } from "../../plan/util/index.ts";
 import { pathFrom, readJsonFile } from "../../system/files.ts";
-import { nearestWith } from "../../system/package-manager.ts";
+import { lockFiles, nearestWith, packageManagerOf } from "../../system/package-manager.ts";
 import { packageRoot } from "../../system/paths.ts";
 import { runProcess } from "../../system/process.ts";
 import { isToolContext } from "../../local/tool-clusters.ts";
 import { stackNames } from "../options/choose-stack.ts";
+import { buildWarnings, type DeliveredStack, planWaves, runnerOf, type Wave } from "./delivery-waves.ts";
 
 const login = ".github/actions/login/action.yml";
+const deliver = ".github/workflows/quorum-deliver.yml";
 
 /** What the callers depend on. */
 interface Repository {
   /** The stacks that CI can reach, in the order of their delivery. */
-  readonly stacks: readonly string[];
+  readonly waves: readonly Wave[];
   /** The stack with `quorum:ephemeral`. */
-  readonly template: string | undefined;
+  readonly template: DeliveredStack | undefined;
   readonly branch: string;
   /** `uses` of a reusable workflow. */
   readonly uses: (name: string) => string;
@@ -37,16 +40,19 @@ export async function writeWorkflows(project: string): Promise<string[]> {
   const top = nearestWith(project, [".git"]);
   if (top === undefined) throw new Error(`--github needs a Git repository, but ${project} is in none; run git init`);
   const published = publishedAt(project);
+  const { stacks, template } = findStacks(project);
+  const [waves, branch] = [planWaves(stacks), await defaultBranch(top)];
+  const manager = packageManagerOf(nearestWith(project, [...lockFiles, ".git"]) ?? project);
   const files = callers({
-    ...findStacks(project),
-    branch: await defaultBranch(top),
+    waves,
+    template,
+    branch,
     uses: (name) =>
       `${published?.repository ?? "."}/.github/workflows/reusable-${name}.yml${published ? `@${published.tag}` : ""}`,
     inputs: {
       ...(top !== project && { directory: pathFrom(top, project) }),
-      ...(nearestWith(project, ["pnpm-lock.yaml"]) !== undefined && {
-        install: "corepack pnpm install --frozen-lockfile",
-      }),
+      // `review` and `drift` call it too, to install the packages of another commit.
+      ...(manager !== "npm" && { install: `corepack enable && ${manager} install --frozen-lockfile` }),
     },
   });
   const called = [
@@ -60,6 +66,7 @@ export async function writeWorkflows(project: string): Promise<string[]> {
     mkdirSync(dirname(join(top, path)), { recursive: true });
     writeFileSync(join(top, path), files[path] ?? "", { flag: "wx" });
   }
+  const outdated = [...new Set(called)].filter((path) => readFileSync(join(top, path), "utf8") !== files[path]);
   return [
     ...Object.keys(files).map((path) => `${written.includes(path) ? "written" : "kept"}: ${path}`),
     ...(published === undefined
@@ -67,7 +74,25 @@ export async function writeWorkflows(project: string): Promise<string[]> {
           "reusable-*.yml are copies, as quorum is not installed from GitHub; after an upgrade, delete them and run init --github",
         ]
       : []),
+    ...outdated.map(
+      (path) =>
+        `warning: ${path} differs from this version of quorum; unless you have edited it, delete it and run init --github again`,
+    ),
+    ...(written.includes(deliver) ? deliveryLines(waves, branch) : []),
+    ...[...stacks, template ?? []].flat().flatMap(buildWarnings),
+    "the workflows need environment secrets, which private repositories lack on GitHub's Free plan; every branch can read a repository secret",
     `next: give GitHub the access to your cluster and registry, which ${login} describes (docs/delivery/delivery.md)`,
+  ];
+}
+
+function deliveryLines(waves: readonly Wave[], branch: string): string[] {
+  const building = waves.slice(1).filter(({ imagesFrom }) => imagesFrom === undefined);
+  return [
+    `each push to ${branch} starts a delivery; for another branch, edit ${deliver}`,
+    ...building.map(
+      ({ name }) =>
+        `${name} builds its own images, as no earlier stack has the same builds for its platform in a common quorum:images.registry`,
+    ),
   ];
 }
 
@@ -82,15 +107,21 @@ function publishedAt(project: string): { readonly repository: string; readonly t
   return repository === undefined || tag === undefined ? undefined : { repository, tag };
 }
 
+/** Only a clone records the remote's default branch. The current one comes last, as it may be that of a pull request. */
 async function defaultBranch(top: string): Promise<string> {
-  const { stdout } = await runProcess("git", ["symbolic-ref", "--short", "refs/remotes/origin/HEAD"], { cwd: top });
-  return stdout.trim().replace(/^origin\//, "") || "main";
+  const git = async (...args: string[]): Promise<string> => (await runProcess("git", args, { cwd: top })).stdout.trim();
+  const recorded = await git("symbolic-ref", "--short", "refs/remotes/origin/HEAD");
+  if (recorded !== "") return recorded.replace(/^origin\//, "");
+  for (const prefix of ["refs/remotes/origin", "refs/heads"])
+    for (const name of ["main", "master", "trunk"])
+      if ((await git("rev-parse", "--verify", "--quiet", `${prefix}/${name}`)) !== "") return name;
+  return (await git("branch", "--show-current")) || "main";
 }
 
 /** Stacks whose names start like these come first, and those of production last. */
 const firstStages = ["dev", "test", "qa", "stag"];
 
-function findStacks(root: string): Pick<Repository, "stacks" | "template"> {
+function findStacks(root: string): { stacks: DeliveredStack[]; template: DeliveredStack | undefined } {
   const workspace = { root, stateDir: join(root, ".quorum") };
   const all = stackNames(root).map((stack) => ({ stack, values: readStackSource(workspace, { stack }).values }));
   const remote = all.filter(({ values }) => {
@@ -106,17 +137,17 @@ function findStacks(root: string): Pick<Repository, "stacks" | "template"> {
     throw new Error(
       `--github needs a stack whose cluster GitHub can reach, but there is ${all.length === 0 ? "none" : `only ${list(all.map(({ stack }) => stack))}, on this machine`}; add one with npx quorum new staging --context NAME --registry HOST, and run init --github again`,
     );
-  return { stacks, template: remote.find(({ values }) => isEphemeral(values))?.stack };
+  const withImages = (name: string): DeliveredStack => ({
+    name,
+    images: attempt(
+      () => parseValues(readStack(workspace, { stack: name, secrets: "placeholder", allowsTags: true })).images,
+    ),
+  });
+  const template = remote.find(({ values }) => isEphemeral(values));
+  return { stacks: stacks.map(withImages), template: template && withImages(template.stack) };
 }
 
-/** One wave for each of a few stacks. Many, such as sites, follow the first in growing waves. */
-function wavesOf(stacks: readonly string[]): { readonly name: string; readonly stacks: readonly string[] }[] {
-  if (stacks.length <= 4) return stacks.map((stack) => ({ name: stack, stacks: [stack] }));
-  const waves = [stacks.slice(0, 1), stacks.slice(1, 4), stacks.slice(4)];
-  return waves.map((wave, index) => ({ name: `wave-${index + 1}`, stacks: wave }));
-}
-
-function callers({ stacks, template, branch, uses, inputs }: Repository): Record<string, string> {
+function callers({ waves, template, branch, uses, inputs }: Repository): Record<string, string> {
   const job = (id: string, workflow: string, permissions: string, own: object, needs?: string) => {
     const secrets = [
       "KUBECONFIG",
@@ -146,8 +177,8 @@ function callers({ stacks, template, branch, uses, inputs }: Repository): Record
     "contents: read, id-token: write, pull-requests: write",
   ];
   const daily = '  schedule: [{ cron: "23 4 * * *" }]\n  workflow_dispatch:';
-  const waves = wavesOf(stacks);
-  const deployments = waves.map(({ name, stacks: own }, index) => {
+  const stacks = waves.flatMap((wave) => wave.stacks);
+  const deployments = waves.map(({ name, stacks: own, imagesFrom, runner }, index) => {
     const before = waves[index - 1]?.name;
     // A wave that follows production needs its images.
     const needsApproval = waves.slice(0, index + 1).some((wave) => wave.stacks.some(isProduction));
@@ -158,7 +189,8 @@ function callers({ stacks, template, branch, uses, inputs }: Repository): Record
       {
         stacks: own.join(" "),
         environment: name,
-        ...(before && { "images-from": before }),
+        "images-from": imagesFrom,
+        runner,
         ...(needsApproval && { approval: true }),
       },
       before,
@@ -171,8 +203,8 @@ function callers({ stacks, template, branch, uses, inputs }: Repository): Record
       '  pull_request:\nconcurrency: { group: "review-${{ github.ref }}", cancel-in-progress: true }',
       [job("review", "review", `actions: read, ${comments}`, { stacks: stacks.join(" ") })],
     ),
-    ".github/workflows/quorum-deliver.yml": file(
-      "Each merge, in waves with the images of the first. Production needs its environment's reviewers, or a start by hand.",
+    [deliver]: file(
+      "Each merge, in waves. A wave without images-from builds its images. Production needs its environment's reviewers, or a start by hand.",
       "Deliver",
       `  push: { branches: [${JSON.stringify(branch)}] }\n  workflow_dispatch:`,
       deployments,
@@ -190,7 +222,13 @@ function callers({ stacks, template, branch, uses, inputs }: Repository): Record
         "A stack for each pull request, until it closes.",
         "Ephemeral stacks",
         `  pull_request: { types: [opened, synchronize, reopened, closed] }\n${daily}`,
-        [job("stack", "ephemeral", comments, { template, suffix: "-${{ github.repository_id }}" })],
+        [
+          job("stack", "ephemeral", comments, {
+            template: template.name,
+            runner: runnerOf(template),
+            suffix: "-${{ github.repository_id }}",
+          }),
+        ],
       ),
     }),
   };
