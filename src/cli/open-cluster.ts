@@ -5,7 +5,7 @@ import { readPath } from "../program/cluster/cluster-reads.ts";
 import { ensureKubeconfig } from "./control-plane/ensure-kubeconfig.ts";
 import { printToStderr } from "./output.ts";
 import { stackAccess, kubeCache } from "../engine/kubernetes/cluster-access.ts";
-import { Kubectl } from "../engine/kubernetes/kubectl.ts";
+import { hasReason, Kubectl } from "../engine/kubernetes/kubectl.ts";
 import { type Stack, workspace } from "../engine/stack-file/load-stack.ts";
 import { refuseOtherNamespaces } from "./running/own-namespaces.ts";
 import { stackNamespaces } from "./running/plan-outline.ts";
@@ -24,10 +24,29 @@ export async function openStackCluster(stack: Stack): Promise<{ config: Config; 
  */
 export async function openOwnStack(stack: Stack): Promise<{ config: Config; kubectl: Kubectl }> {
   const failure = await ensureKubeconfig(stack);
-  if (failure !== undefined) throw new Error(failure);
+  if (failure !== undefined) throw new Error(failure.reason);
   const { config, kubectl } = await openStackCluster(stack);
   await refuseOtherNamespaces(kubectl, { stack: stack.name, owner: config.owner }, stackNamespaces(config));
   return { config, kubectl };
+}
+
+/**
+ * Reads what could forbid a command.
+ *
+ * @returns undefined if the account may not read it, or without a cluster that responds, which the command creates, repairs or reports
+ * @throws if the API server fails this read, as the command might then succeed unchecked
+ */
+export async function readForGuard<Result>(
+  stack: Stack,
+  read: (kubectl: Kubectl, config: Config) => Promise<Result>,
+): Promise<Result | undefined> {
+  try {
+    const { config, kubectl } = await openStackCluster(stack);
+    return await read(kubectl, config);
+  } catch (error) {
+    if (hasReason(error, "ServerError")) throw error;
+    return undefined;
+  }
 }
 
 /** Clusters whose identity this command has checked. */

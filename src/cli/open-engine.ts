@@ -12,7 +12,7 @@ import {
   unmarkPulumiStack,
 } from "../engine/inventory/engine-record.ts";
 import { ownKubeconfig } from "../engine/kubernetes/cluster-access.ts";
-import { type Kubectl, KubectlError, NoResponseError } from "../engine/kubernetes/kubectl.ts";
+import { isFailedRequest, type Kubectl } from "../engine/kubernetes/kubectl.ts";
 import type { PulumiEngine } from "../engine/pulumi-cli/pulumi-engine.ts";
 import { programFile } from "../engine/stack-file/entry-point.ts";
 import type { Session } from "../engine/session/session.ts";
@@ -62,8 +62,7 @@ async function chooseFor(run: Run): Promise<StackEngine> {
 
 /** The run itself may repair the cluster, or else reports why it cannot be read. */
 export function ignoreOutage(error: unknown): undefined {
-  const reasons = [error, (error as Error).cause];
-  if (!reasons.some((reason) => reason instanceof KubectlError || reason instanceof NoResponseError)) throw error;
+  if (!isFailedRequest(error)) throw error;
 }
 
 function claimFor({ stack, options }: Run): Parameters<typeof readEngineRecord>[1] {

@@ -4,14 +4,14 @@ import { delimiter } from "node:path";
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import { withoutKubeconfig, attempt } from "../plan/util/index.ts";
+import { attempt } from "../plan/util/index.ts";
 import { fromHome } from "../config/home-path.ts";
 import { endOf, type ProcessResult, runProcess, refuseIfInterrupted } from "./process.ts";
 import { logPath } from "./proxied-log.ts";
 import { ReadProxy, sharedProxy } from "./read-proxy.ts";
-import { maskSecrets } from "./secret-values.ts";
 import { answeringServerFlags, withChosenServer } from "./api-address.ts";
 import { proxiedGet, rawResult } from "./proxied-get.ts";
+import { errorOf, hasReason, KubectlError, mayBeStarting, NoResponseError, outageOf } from "./kubectl-errors.ts";
 
 /** Selects the cluster. One of the two is always set, so the current context is never used by accident. */
 export interface KubectlTarget {
@@ -42,30 +42,6 @@ export interface KubectlCall {
   readonly idempotent?: boolean;
 }
 
-/** kubectl failed; `message` is its output without prefixes and secrets. */
-export class KubectlError extends Error {
-  /** Not for printing: the API server repeats the values that it rejects. */
-  readonly lines: readonly string[];
-
-  constructor(lines: readonly string[]) {
-    super(maskSecrets(lines.join("\n")));
-    this.name = "KubectlError";
-    this.lines = lines;
-  }
-}
-
-/** The API server does not respond: there is no cluster, or a part of its control plane has just failed. */
-export class NoResponseError extends Error {
-  override readonly name = "NoResponseError";
-}
-
-/** Admission control answers "forbidden" too, but for the object and not for the account. So does validation for a field. */
-const objectRefusal = /denied (the )?request|violates PodSecurity|(exceeded|failed) quota|is invalid: /;
-
-/** Whether a request failed because the account lacks a permission. */
-export const isForbidden = (error: unknown): boolean =>
-  error instanceof KubectlError && /forbidden/i.test(error.message) && !objectRefusal.test(error.message);
-
 /** Maximum outage of the API: within this time another host takes over from a failed one, even on a busy machine. */
 const outageSeconds = 60;
 /** Attempts until a cluster has responded once: behind its load balancer, it may not be running at all. */
@@ -84,6 +60,7 @@ export class KubectlClient {
   readonly #settings: KubectlSettings;
   readonly #proxy = new ReadProxy();
   #hasResponded = false;
+  #isApiServer = false;
   #serverFlags: readonly string[] = [];
 
   constructor(settings: KubectlSettings) {
@@ -154,6 +131,8 @@ export class KubectlClient {
     const proxied = await this.#readThroughProxy(args, call, timeoutSeconds ?? 30);
     if (proxied !== undefined && !mayBeStarting(proxied.stderr, false)) {
       this.#hasResponded = true;
+      if (proxied.code === 0) this.#isApiServer = true;
+      await this.#confirmAbsence(args, proxied, call);
       return proxied;
     }
     const ends = performance.now() + (timeoutSeconds ?? outageSeconds) * 1000;
@@ -161,22 +140,24 @@ export class KubectlClient {
     for (let tries = 1; ; tries++) {
       const result = await runProcess(this.#settings.path, this.#withCluster(argv), call);
       if (result.code !== 0 && call.signal?.aborted === true) return { ...result, stderr: "no answer in time" };
-      const message = result.code === 0 ? "" : aboutApiServer(errorLines(result.stderr));
+      const message = result.code === 0 ? "" : result.stderr;
       if (idempotent && mayBeStarting(message, tries > 1)) {
         startupEnds ??= Math.min(ends, performance.now() + startupSeconds * 1000);
         if (performance.now() > startupEnds) return result;
         await sleep(1000);
         continue;
       }
-      if (!noConnection.test(message) && !transient.test(message)) {
+      const outage = outageOf(message);
+      if (outage === undefined) {
         this.#hasResponded = true;
+        await this.#confirmAbsence(args, result, call);
         // The first request is kubectl's own: a login plugin may wait for the user, and a cluster that is down is waited for only once.
         const shared = result.code === 0 && args[0] === "get" ? this.#sharedProxy() : undefined;
         if (shared !== undefined) shared.isKept = true;
         return result;
       }
       await this.#chooseServer(true);
-      const mayRecover = this.#hasResponded || (transient.test(message) && tries < firstAttempts);
+      const mayRecover = this.#hasResponded || (outage === "transient" && tries < firstAttempts);
       if (!idempotent || !mayRecover || performance.now() > ends) return result;
       await sleep(1000);
     }
@@ -184,8 +165,34 @@ export class KubectlClient {
 
   /** The error that a failed command reports. */
   protected failure(stderr: string): Error {
-    const lines = errorLines(stderr);
-    return unreachable(aboutApiServer(lines), this.#settings) ?? new KubectlError(lines);
+    return errorOf(stderr, this.#clusterName());
+  }
+
+  #clusterName(): string {
+    const { cluster, access } = this.#settings;
+    const source =
+      access.context === undefined ? (access.kubeconfig ?? "the kubeconfig") : `context "${access.context}"`;
+    return cluster ?? `the cluster of ${source}`;
+  }
+
+  /**
+   * kubectl reports the 404 of a gateway as an unknown path, or ignores it like that of a missing object. Every API server has a version,
+   * so a request for that tells them apart.
+   *
+   * @throws NoResponseError if a read has found nothing because no API server has answered it
+   */
+  async #confirmAbsence(args: readonly string[], result: ProcessResult, call: KubectlCall): Promise<void> {
+    if (args[0] !== "get" || this.#isApiServer) return;
+    const isIgnored = result.code === 0 && result.stdout === "" && args.includes("--ignore-not-found");
+    if (result.code === 0 && !isIgnored) this.#isApiServer = true;
+    if (!isIgnored && !hasReason(this.failure(result.stderr), "NotServed")) return;
+    if (args.includes("/version"))
+      throw new NoResponseError(
+        `${this.#clusterName()} answers 404 even for its version, so no API server is behind that address; check the server in the kubeconfig, and any gateway or proxy in front of it`,
+      );
+    await this.call(["get", "--raw", "/version"], { ...call, input: "" }).catch((error: unknown) => {
+      if (!(error instanceof KubectlError)) throw error;
+    });
   }
 
   async #readThroughProxy(
@@ -240,82 +247,4 @@ export class KubectlClient {
 export function resourceName({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): string {
   const [version = "", group = ""] = apiVersion.split("/").reverse();
   return `${kind}.${version}.${group}`;
-}
-
-/** One line for each error: indented lines belong to the previous one. */
-function errorLines(stderr: string): string[] {
-  const message = withoutKubeconfig(stderr)
-    .split("\n")
-    .filter((line) => line.trim() !== "" && !/^([EWI]\d{4} |Warning: )/.test(line));
-  const lines: string[] = [];
-  for (const line of message) {
-    if (/^\s/.test(line) && lines.length > 0) lines.push(`${lines.pop() ?? ""} ${line.trim()}`);
-    else lines.push(line.trim());
-  }
-  return lines.length === 0 ? ["kubectl failed without output"] : lines;
-}
-
-/** Omits what proves a working API server: its reports of other servers and of its own health, and rejected values, which can be any string. */
-function aboutApiServer(lines: readonly string[]): string {
-  const ofOthers =
-    /failed calling webhook|conversion webhook|admission webhook|error trying to reach service|readyz check failed|" is invalid: /;
-  return lines.filter((line) => !ofOthers.test(line)).join("\n");
-}
-
-/** Whether a missing permission suggests that the API server is starting: it was just down, or it refuses kubeadm's administrator. */
-function mayBeStarting(message: string, wasDown: boolean): boolean {
-  const [, user] = /forbidden: User "([^"]+)" cannot /.exec(message) ?? [];
-  return user !== undefined && (wasDown || user === "kubernetes-admin");
-}
-
-/** Nothing responds at the cluster's address. */
-const noConnection =
-  /connection refused|(?<=The connection to the server \S+ )was refused|actively refused|i\/o timeout|no route to host|no such host|network is unreachable|Client\.Timeout|net\/http: TLS handshake timeout|context deadline exceeded/;
-
-/** A request failed in the API server, its etcd, a load balancer or the connection, whatever its content. */
-const transient = new RegExp(
-  [
-    /etcdserver: (?:leader changed|no leader|request timed out|too many requests|server stopped)|rpc error: code = Unavailable/,
-    /the server is currently unable to handle the request|the server was unable to return a response|apiserver not ready|apiserver is shutting down/,
-    /an error on the server(?= \(.*\) has prevented the request)|TooManyRequests|has received too many requests|(?<=from server \()(?:Server)?Timeout/,
-    /unexpected EOF|(?<=(?:"|the server): )EOF|connection reset by peer|forcibly closed|broken pipe|use of closed network connection/,
-    /http2: (?:client connection lost|server sent GOAWAY)|stream error: stream ID|server closed idle connection/,
-  ]
-    .map(({ source }) => source)
-    .join("|"),
-);
-
-/** One message for a cluster that is unreachable or denies access, regardless of the request. */
-function unreachable(message: string, { access, ...settings }: KubectlSettings): Error | undefined {
-  const cluster =
-    settings.cluster ??
-    (access.context === undefined
-      ? `the cluster of ${access.kubeconfig ?? "the kubeconfig"}`
-      : `the cluster of context "${access.context}"`);
-  const context = /context was not found for specified context: (\S+)|context "([^"]+)" does not exist/.exec(message);
-  if (context !== null) {
-    return new Error(
-      `context "${context[1] ?? context[2]}" is not in the kubeconfig; list its contexts with kubectl config get-contexts`,
-    );
-  }
-  // Without a user in the context, kubectl prompts for a name and a password, and fails without a terminal.
-  if (/must be logged in|Unauthorized|provide credentials|error reading input for|^error: EOF$/m.test(message)) {
-    return new Error(
-      `${cluster} does not accept the credentials of the kubeconfig; renew them (kubectl get ns must work)`,
-    );
-  }
-  const [reason] = noConnection.exec(message) ?? [];
-  if (reason !== undefined) {
-    const address = /(?:dial tcp:? (?:lookup )?|connection to the server )([^:\s]+:\d+|\[[^\]]+\]:\d+)/.exec(
-      message,
-    )?.[1];
-    return new NoResponseError(
-      `${cluster} is unreachable${address === undefined ? "" : ` at ${address}`} (${reason.replace(/^\w+ refused/, "connection refused")}); start it (npx quorum local status, for the local one) or fix the network connection`,
-    );
-  }
-  const [fault] = transient.exec(message) ?? [];
-  if (fault === undefined) return undefined;
-  return new NoResponseError(
-    `${cluster} does not serve requests (${fault}); check its API servers and their load balancer (npx quorum local status, for the local one), and run the command again`,
-  );
 }

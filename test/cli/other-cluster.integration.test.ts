@@ -70,7 +70,12 @@ test.each([
 test.each([
   ["the recorded cluster", withId, has(recorded), ""],
   ["a record of format 1, which has no ID", "format: 1\n", has(other), ""],
-  ["an account that cannot read the ID", withId, "echo Forbidden >&2; exit 1", "of cluster.shop.yaml is not checked"],
+  [
+    "an account that cannot read the ID",
+    withId,
+    "echo 'Error from server (Forbidden)' >&2; exit 1",
+    "of cluster.shop.yaml is not checked",
+  ],
 ])("a command continues with %s", async (_title, record, identity, warning) => {
   const output = await stackWith(record, identity).run("job run nightly");
   expect(output).not.toContain("nothing was changed");

@@ -60,6 +60,7 @@ export class StoredCluster {
   kubectl(all: readonly string[], input: string): Response {
     const args = all.slice(all.findIndex((word) => verbs.test(word)));
     const [verb = "", what = "", name = "-"] = args;
+    if (verb === "get" && name === "/version") return json({ major: "1", minor: "37", gitVersion: "v1.37.0" });
     if (verb === "proxy" || (verb === "get" && what === "--raw"))
       return { code: 1, text: "Error from server (NotFound): the server could not find the requested resource\n" };
     if (verb === "delete" && what === "--raw") {

@@ -1,7 +1,7 @@
 import { getPermitted, type KubectlCaller } from "../../engine/kubernetes/read-objects.ts";
 import { parseQuantity } from "../../plan/objects/index.ts";
 import type { Member } from "./live-app.ts";
-import { NoResponseError } from "../../system/kubectl.ts";
+import { isFailedRequest } from "../../engine/kubernetes/kubectl.ts";
 
 /** The highest current use among the pods of a service. */
 export interface CurrentUsage {
@@ -26,7 +26,7 @@ export async function readCurrentUsage(
     `app=${name}`,
   ]).catch((error: unknown): undefined => {
     // metrics-server may have been on a node that is down.
-    if (!(error instanceof NoResponseError)) throw error;
+    if (!isFailedRequest(error)) throw error;
   });
   const own = (pods ?? []).flatMap(({ containers }) => containers.filter((container) => container.name === name));
   if (own.length === 0) return undefined;

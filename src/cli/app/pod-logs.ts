@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { createInterface } from "node:readline";
 import { logMask, plainText } from "../../engine/diagnosis/log-mask.ts";
-import { isNodeFailure, type Kubectl, KubectlError, NoResponseError } from "../../engine/kubernetes/kubectl.ts";
+import { hasReason, isNodeFailure, type Kubectl, NoResponseError } from "../../engine/kubernetes/kubectl.ts";
 import { type ContainerStatus, podSpecOf, specOf, statusOf } from "../../engine/kubernetes/live-fields.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { mapLimited } from "../../system/concurrency.ts";
@@ -76,7 +76,7 @@ export class PodLogs {
           .call([...this.#args(source), `--tail=${tail}`, ...flags], call)
           .catch((error: unknown) => {
             // The pod or its previous container has just been deleted.
-            if (error instanceof KubectlError && /NotFound|BadRequest/.test(error.message)) return "";
+            if (hasReason(error, "NotFound", "NotServed", "BadRequest")) return "";
             const { warn } = this.#settings;
             const isSilent = call.signal?.aborted === true || error instanceof NoResponseError || isNodeFailure(error);
             if (warn === undefined || !isSilent) throw error;

@@ -2,7 +2,7 @@ import { recentWrongAddresses } from "../../engine/diagnosis/addresses.ts";
 import { serviceNamespaces, subjectOf } from "../../engine/diagnosis/cause.ts";
 import { Evidence } from "../../engine/diagnosis/evidence.ts";
 import { unkeptDatabases } from "../../engine/diagnosis/sqlite.ts";
-import { KubectlError, NoResponseError } from "../../engine/kubernetes/kubectl.ts";
+import { isFailedRequest } from "../../engine/kubernetes/kubectl.ts";
 import { podSpecOf, servingKinds } from "../../engine/kubernetes/live-fields.ts";
 import { runningPodOf } from "../../engine/kubernetes/workload-pods.ts";
 import { mapLimited } from "../../system/concurrency.ts";
@@ -41,6 +41,6 @@ export async function warnOfQuietFaults({ stack, summary, log }: Run): Promise<v
     for (const warning of warnings.flat()) log(`warning: ${warning}`);
   } catch (error) {
     // The deployment has succeeded, even if its pods cannot be read.
-    if (!(error instanceof KubectlError || error instanceof NoResponseError)) throw error;
+    if (!isFailedRequest(error)) throw error;
   }
 }

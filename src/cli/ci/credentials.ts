@@ -13,7 +13,7 @@ import { openSession } from "../open-engine.ts";
 import { readWords } from "../options/options.ts";
 import { createRun, type Run } from "../run.ts";
 import { ciAccountName } from "../../engine/kubernetes/ci-kubeconfig.ts";
-import { reachCluster } from "../secrets/stack-store.ts";
+import { openIfDeployed } from "../releases/deployed-cluster.ts";
 
 const accountLabel = "quorum.dev/ci-account";
 const accountKinds = [
@@ -35,7 +35,7 @@ export async function credentials(argv: string[]): Promise<number> {
   const run = createRun(options);
   const stack = run.stack.name;
   const undeployed = `stack ${stack} is not deployed yet; run npx quorum up --stack ${stack} once with your own account`;
-  if (!(await reachCluster(run))) throw new Error(undeployed);
+  if ((await openIfDeployed(run)) === undefined) throw new Error(undeployed);
   const { config, kubectl } = await openOwnStack(run.stack);
   if (config.owner === undefined) throw new Error(undeployed);
   const name = ciAccountName(purpose, stack, config.owner);

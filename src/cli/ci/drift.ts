@@ -9,7 +9,7 @@ import { launcherOf } from "../diff/render-checkout.ts";
 import { stackNameOf } from "../options/choose-stack.ts";
 import { type Options, readWords } from "../options/options.ts";
 import { printLine, printToStderr } from "../output.ts";
-import { openDeployedCluster } from "../releases/deployed-cluster.ts";
+import { openIfDeployed } from "../releases/deployed-cluster.ts";
 import { readReleases } from "../releases/release-store.ts";
 import { flagsOf, runQuorum, stacksOf } from "./run-quorum.ts";
 
@@ -37,7 +37,7 @@ export async function drift(argv: string[]): Promise<number> {
 async function previewDeployed(stack: string, options: Options): Promise<number> {
   const name = stackNameOf(stack);
   const { engine } = options;
-  const opened = await openDeployedCluster({ options, stack: new Stack({ stack: name }), log: printToStderr });
+  const opened = await openIfDeployed({ options, stack: new Stack({ stack: name }), log: printToStderr });
   const releases =
     opened === undefined ? [] : await readReleases(opened.kubectl, { stack: name, owner: opened.config.owner });
   const { commit } = releases.find(({ result }) => result === "deployed") ?? {};

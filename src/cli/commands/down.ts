@@ -1,7 +1,7 @@
 import { refuseUnfinishedRestores } from "../../engine/inventory/data-guards.ts";
 import { readStoppedWorkloads } from "../backup/unfinished-restore.ts";
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
-import { openStackCluster } from "../open-cluster.ts";
+import { readForGuard } from "../open-cluster.ts";
 import { openEngine } from "../open-engine.ts";
 import { dataLossPrompt } from "../options/data-loss-prompt.ts";
 import { chooseCluster } from "../options/choose-cluster.ts";
@@ -37,11 +37,8 @@ function refuseHandedOver({ stack }: Run): Promise<void> {
 
 /** The workload is the record of a restore: without it, the next `up` would start on a retained claim that is incomplete. */
 async function refuseDuringRestore({ stack }: Run): Promise<void> {
-  // A cluster that does not respond, or does not exist, is reported by the engine.
-  const stopped = await openStackCluster(stack)
-    .then(({ config, kubectl }) => readStoppedWorkloads(kubectl, config, stack.name))
-    .catch(() => []);
-  refuseUnfinishedRestores(stopped);
+  const stopped = await readForGuard(stack, (kubectl, config) => readStoppedWorkloads(kubectl, config, stack.name));
+  refuseUnfinishedRestores(stopped ?? []);
 }
 
 async function destroy(run: Run): Promise<void> {

@@ -13,6 +13,7 @@ import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { clusterRecord } from "../../engine/stack-file/read-stack.ts";
 import { type Log, printLine } from "../output.ts";
 import { createRun } from "../run.ts";
+import { isForbidden } from "../../system/kubectl-errors.ts";
 
 /** Keys of the stack file that set a recorded property, for clusters that do not show it. */
 const stackKeyOf: Readonly<Record<string, string>> = {
@@ -45,7 +46,10 @@ export async function inspectStack(options: Options, log: Log): Promise<void> {
   const { record, unread, last } = await withCluster(stackAccess(config, workspace, stack), async (kubectl) => {
     const read: ReadApiPath = (at) => readPath(kubectl, at);
     await read("/version");
-    const id = await readClusterId(read).catch(() => before?.id);
+    const id = await readClusterId(read).catch((error: unknown) => {
+      if (!isForbidden(error)) throw error;
+      return before?.id;
+    });
     const last = (before?.id ?? id) === id ? before : undefined;
     return {
       last,

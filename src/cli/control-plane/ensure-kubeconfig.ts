@@ -3,15 +3,22 @@ import { stackAccess } from "../../engine/kubernetes/cluster-access.ts";
 import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { Interrupted } from "../../system/errors.ts";
 
+/** Why a checkout has no kubeconfig of the stack's own servers. */
+interface MissingKubeconfig {
+  readonly reason: string;
+  /** Whether a host could not be asked, so that the stack may well be deployed. */
+  readonly isUnread: boolean;
+}
+
 /** The attempt for each stack file, so that a command asks new servers, or waits for one that is off, only once. */
-const attempts = new WeakMap<object, Promise<string>>();
+const attempts = new WeakMap<object, Promise<MissingKubeconfig>>();
 
 /**
  * Gives a new clone the kubeconfig of the stack's own servers, over SSH. The hosts on this machine belong to one checkout.
  *
  * @returns the reason if it still lacks it
  */
-export async function ensureKubeconfig(stack: Stack): Promise<string | undefined> {
+export async function ensureKubeconfig(stack: Stack): Promise<MissingKubeconfig | undefined> {
   const config = stack.config();
   if (config.controlPlane.mode !== "kubeadm" || config.controlPlane.local) return undefined;
   const exists = (): boolean => existsSync(stackAccess(config, workspace, stack.name).kubeconfig ?? "");
@@ -23,15 +30,17 @@ export async function ensureKubeconfig(stack: Stack): Promise<string | undefined
 }
 
 /** @returns the reason in case that no host has given it */
-async function askHosts(stack: Stack): Promise<string> {
+async function askHosts(stack: Stack): Promise<MissingKubeconfig> {
   const { fetchKubeconfig } = await import("./fetch-kubeconfig.ts");
-  const unread = (reason: string): string =>
-    `the kubeconfig of stack ${stack.name} cannot be read from its hosts: ${reason}`;
+  const unread = (reason: string): MissingKubeconfig => ({
+    reason: `the kubeconfig of stack ${stack.name} cannot be read from its hosts: ${reason}`,
+    isUnread: true,
+  });
   try {
     const { controlPlane } = stack.config({ secrets: "available" });
     const [failure] = controlPlane.mode === "kubeadm" ? await fetchKubeconfig(controlPlane, stack.name) : [];
     return failure === undefined
-      ? `stack ${stack.name} is not deployed yet; run npx quorum up --stack ${stack.name}`
+      ? { reason: `stack ${stack.name} is not deployed yet; run npx quorum up --stack ${stack.name}`, isUnread: false }
       : unread(failure);
   } catch (error) {
     if (error instanceof Interrupted) throw error;

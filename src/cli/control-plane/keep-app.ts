@@ -1,4 +1,4 @@
-import { KubectlError, NoResponseError } from "../../engine/kubernetes/kubectl.ts";
+import { isFailedRequest } from "../../engine/kubernetes/kubectl.ts";
 import { adminKubeconfig } from "../../plan/control-plane/layout/index.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { pause } from "../../system/process.ts";
@@ -66,7 +66,7 @@ async function clusterProblem(context: OperationContext): Promise<string | undef
     await kubectl.call(["get", "namespaces", "-o", "name"], { timeoutSeconds: 10, idempotent: false });
     return undefined;
   } catch (error) {
-    if (error instanceof KubectlError || error instanceof NoResponseError) return error.message;
+    if (isFailedRequest(error)) return (error as Error).message;
     throw error;
   }
 }

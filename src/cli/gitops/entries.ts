@@ -1,5 +1,5 @@
 import { toolTitles } from "../../plan/delivery/index.ts";
-import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
+import { hasReason, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import type { DeliveryTool } from "../../plan/enums/index.ts";
 import { annotationsOf } from "../../engine/kubernetes/live-fields.ts";
@@ -58,7 +58,7 @@ async function listAll(kubectl: Pick<Kubectl, "call">, resource: string): Promis
   try {
     return await getItems<EntryObject>(kubectl, [resource, "-A"]);
   } catch (error) {
-    if (/doesn't have a resource type/.test((error as Error).message)) return [];
+    if (hasReason(error, "NotServed")) return [];
     throw error;
   }
 }

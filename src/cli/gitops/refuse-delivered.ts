@@ -1,4 +1,4 @@
-import { openStackCluster } from "../open-cluster.ts";
+import { readForGuard } from "../open-cluster.ts";
 import { DeliveredError, readDelivery } from "../../engine/inventory/delivered.ts";
 import type { Stack } from "../../engine/stack-file/load-stack.ts";
 import type { DeliveryTool } from "../../plan/enums/index.ts";
@@ -13,9 +13,8 @@ export async function refuseDelivered(
   stack: Stack,
   fix: (tool: DeliveryTool) => string | Promise<string>,
 ): Promise<void> {
-  // A cluster that does not respond, or does not exist yet, is reported by the command itself.
-  const tool = await openStackCluster(stack)
-    .then(({ config, kubectl }) => readDelivery(kubectl, stack.name, config.namespaces.apps))
-    .catch(() => undefined);
+  const tool = await readForGuard(stack, (kubectl, config) =>
+    readDelivery(kubectl, stack.name, config.namespaces.apps),
+  );
   if (tool !== undefined) throw new DeliveredError(stack.name, tool, await fix(tool));
 }

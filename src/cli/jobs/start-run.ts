@@ -1,4 +1,4 @@
-import { isForbidden, KubectlError } from "../../engine/kubernetes/kubectl.ts";
+import { hasReason, isForbidden } from "../../engine/kubernetes/kubectl.ts";
 import { annotationsOf, specOf, statusOf, templateOf } from "../../engine/kubernetes/live-fields.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
 import { identityOf, type KubeObject } from "../../engine/runtime/objects.ts";
@@ -72,7 +72,7 @@ async function startAlone(
     ...job,
     spec: { ...spec, parallelism: 0, activeDeadlineSeconds: waitSeconds },
   }).catch((error: unknown) => {
-    if (!(error instanceof KubectlError) || !error.message.includes("AlreadyExists")) throw error;
+    if (!hasReason(error, "AlreadyExists")) throw error;
   });
   if (held === undefined) return undefined;
   const createdAt = performance.now();
@@ -132,7 +132,7 @@ async function listAsActive(run: JobRun, cronJob: KubeObject, job: KubeObject): 
         return run.log(
           `warning: the schedule can start a run beside this one, as you may not patch cronjobs/status in ${namespace}; ask for that permission`,
         );
-      if (!(error instanceof KubectlError) || !error.message.includes("Conflict")) throw error;
+      if (!hasReason(error, "Conflict")) throw error;
     }
   }
 }

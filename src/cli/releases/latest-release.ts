@@ -1,4 +1,4 @@
-import { type Kubectl, KubectlError } from "../../engine/kubernetes/kubectl.ts";
+import { isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { attempt } from "../../plan/util/index.ts";
 import { timeAgo } from "./history-table.ts";
 import { listReleases, type StackId } from "./release-store.ts";
@@ -9,7 +9,7 @@ export type ReleaseSummary = Pick<Release, "number" | "time" | "user" | "commit"
 /** A stack's latest release; undefined if it has none that this account and this quorum can read. */
 export async function readLatestRelease(kubectl: Kubectl, id: StackId): Promise<Release | undefined> {
   const [stored] = await listReleases(kubectl, id).catch((error: unknown) => {
-    if (error instanceof KubectlError) return [];
+    if (isForbidden(error)) return [];
     throw error;
   });
   return stored && attempt(() => parseRelease(stored));

@@ -9,7 +9,7 @@ import { resolveUserPath } from "../options/user-path.ts";
 import type { Run } from "../run.ts";
 import { stackImages } from "../supply-chain/stack-images.ts";
 import { type BuildSettings, buildSettings, refuseOtherBuilds } from "./build-settings.ts";
-import { openDeployedCluster } from "./deployed-cluster.ts";
+import { openIfDeployed } from "./deployed-cluster.ts";
 import { readReleases } from "./release-store.ts";
 import { digestsOf, type Sections } from "./release.ts";
 import { withDigests } from "./restore-sections.ts";
@@ -80,7 +80,7 @@ function withPage(sections: Sections): Sections {
 /** What its workloads run; for images that only one-off jobs use, what its last release has. */
 async function imagesOfStack(run: Run, isOwn: boolean): Promise<BuiltImages> {
   const { stack } = run;
-  const opened = await openDeployedCluster(run);
+  const opened = await openIfDeployed(run);
   if (opened === undefined) return { digests: {}, settings: {} };
   const { config, kubectl } = opened;
   const [latest] = await readReleases(kubectl, { stack: stack.name, owner: config.owner });

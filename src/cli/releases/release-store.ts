@@ -1,6 +1,6 @@
 import { ownerLabel } from "../../../components/platform/stack-labels.ts";
 import { releaseLabel, systemNamespace, systemNamespaceObject } from "../../engine/inventory/inventory.ts";
-import { isForbidden, type Kubectl, KubectlError } from "../../engine/kubernetes/kubectl.ts";
+import { hasReason, isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { getMany } from "../../engine/kubernetes/read-objects.ts";
 import { identityOf, type KubeObject, type ObjectIdentity } from "../../engine/runtime/objects.ts";
 import { attempt } from "../../plan/util/index.ts";
@@ -71,7 +71,7 @@ export async function createRelease(kubectl: Kubectl, id: ReleaseOwner, release:
   const create = () => kubectl.call(["create", "-f", "-"], { input: JSON.stringify(releaseObject(id, release)) });
   await create().catch(async (error: unknown) => {
     // The Pulumi CLI has no Lease, with which the direct engine creates the namespace.
-    if (!(error instanceof KubectlError) || !/namespaces .* not found/.test(error.message)) throw error;
+    if (!hasReason(error, "NotFound")) throw error;
     await kubectl.apply([systemNamespaceObject], { dryRun: false });
     await create();
   });

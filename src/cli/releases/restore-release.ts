@@ -9,7 +9,7 @@ import { openStackCluster } from "../open-cluster.ts";
 import { appContent, unrestorableKeys, wholeConfig } from "./app-content.ts";
 import { readCheckout, relationTo } from "./checkout.ts";
 import { chooseRelease } from "./choose-release.ts";
-import { openDeployedCluster } from "./deployed-cluster.ts";
+import { openIfDeployed } from "./deployed-cluster.ts";
 import { manifestsLocation, readManifestCommits } from "./git-history.ts";
 import { refuseOlderClaims } from "./older-claims.ts";
 import { appChanges, otherChanges } from "./release-changes.ts";
@@ -25,7 +25,7 @@ import { lacksImage } from "../images/cluster-images.ts";
 /** Chooses the release, checks that it can be restored, and says what changes. */
 export async function restoreRelease(run: Run, number: number | undefined): Promise<Run> {
   const { stack, log } = run;
-  const { config, kubectl } = (await openDeployedCluster(run)) ?? (await openStackCluster(stack));
+  const { config, kubectl } = (await openIfDeployed(run)) ?? (await openStackCluster(stack));
   await refuseDelivered(stack, () => revertFix(stack));
   const releases = await readWholeReleases(kubectl, { stack: stack.name, owner: config.owner });
   const [latest] = releases;

@@ -41,7 +41,7 @@ export class CheckedStack {
     const run = given.stack.config().controlPlane.mode === "kubeadm" ? await chooseCluster(given) : given;
     if (this.mistake === undefined) this.#run = run;
     const failure = await ensureKubeconfig(run.stack);
-    if (failure !== undefined) throw new Error(failure);
+    if (failure !== undefined) throw new Error(failure.reason);
     const config = run.stack.config();
     const access = stackAccess(config, workspace, run.stack.name);
     return { access, owner: config.owner, clusterId: expectedClusterId(config) };

@@ -2,7 +2,7 @@ import { isWrittenAs } from "../../config/encrypted.ts";
 import { sectionPrefix } from "../../config/stack-keys.ts";
 import { addLineNumbers } from "../../config/stack-lines.ts";
 import { kubeCache } from "../../engine/kubernetes/cluster-access.ts";
-import { Kubectl, KubectlError } from "../../engine/kubernetes/kubectl.ts";
+import { isForbidden, Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { toolPath } from "../../local/tools.ts";
 import { attempt, mapOf } from "../../plan/util/index.ts";
@@ -108,7 +108,7 @@ export async function readDeployed(
   );
   const id = { stack, owner };
   const stored = await listReleases(kubectl, id).catch((error: unknown): undefined => {
-    if (!(error instanceof KubectlError)) throw error;
+    if (!isForbidden(error)) throw error;
   });
   const [first] = stored ?? [];
   return { kubectl, id, stored, latest: first && attempt(() => parseRelease(first)) };

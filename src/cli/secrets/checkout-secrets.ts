@@ -19,6 +19,7 @@ import {
 } from "./secret-keys.ts";
 import { openIfReachable, releasedSecrets, type StackStore } from "./stack-store.ts";
 import { nextValue, storedBy, type StoredValue, versionOf } from "./store.ts";
+import { isFailedRequest, isForbidden } from "../../engine/kubernetes/kubectl.ts";
 
 /** The values that a secret has in the store, in a Secret of the stack if the store lacks it, and on this machine. */
 interface Candidates {
@@ -40,16 +41,21 @@ export async function chooseSecrets(run: Run, { mayHide = false } = {}): Promise
   const local = new LocalSecrets(stack);
   warnOfUnusedLines(run, local, declared);
   if (declared.every(staysOnMachine)) return run;
-  const store = await openIfReachable(run);
   const isCli = declared.some(({ form }) => form === "encrypted") && (await engineOf(run)).engine === "cli";
   const open = declared.filter(({ form }) => form === "unset" || (form === "encrypted" && !isCli));
   const secrets = open.filter((secret) => !staysOnMachine(secret));
+  const needed = secrets.filter(({ key }) => local.find(key) === undefined);
+  const store = await openIfReachable(run, needed);
   const config = stack.config();
   const isHidden = (secret: SecretKey) =>
     store?.forbidden.includes(storeNamespaceOf(secret, config) ?? config.namespaces.apps) === true;
   if (mayHide && declared.some(isHidden))
     return { ...run, stack: withValues(stack, placeholdersFor(open)), hidesSecrets: true };
   const hidden = secrets.filter(isHidden).map(({ key }) => key);
+  if (needed.some(isHidden))
+    throw new Error(
+      `this account may not read the stored values of ${list(hidden)}, so nothing was changed; use an account that may read the stack's Secrets`,
+    );
   if (hidden.length > 0) log(`warning: this account may not read the stored values of ${list(hidden)}`);
   const unstored = secrets.filter((secret) => store?.values.has(secret.key) === false && !isHidden(secret));
   const running = store && (await readRunningValues(run, store.kubectl, unstored).catch(noneOnFailure));
@@ -82,9 +88,9 @@ export async function chooseSecrets(run: Run, { mayHide = false } = {}): Promise
   };
 }
 
-/** The deployment itself reports the problems of its program. */
+/** The deployment itself reports the problems of its program. After a failed read, a local value could replace a running one unnoticed. */
 function noneOnFailure(error: unknown): undefined {
-  if (error instanceof Interrupted) throw error;
+  if (error instanceof Interrupted || (isFailedRequest(error) && !isForbidden(error))) throw error;
 }
 
 /** @throws with all local values that differ from the cluster's, unless they are accepted or the edition only warns */

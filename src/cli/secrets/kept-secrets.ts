@@ -101,7 +101,7 @@ export async function withPullPasswords(run: Run): Promise<Stack> {
   const wanted = secretsOf(stack).filter(
     ({ key, form }) => key.startsWith("images.pull") && form === "unset" && !local.find(key),
   );
-  const store = wanted.length === 0 ? undefined : await openIfReachable(run);
+  const store = wanted.length === 0 ? undefined : await openIfReachable(run, wanted);
   const stored = [...(store?.values ?? [])].filter(([key]) => wanted.some((secret) => secret.key === key));
   return withValues(stack, new Map(stored.map(([key, { value }]) => [key, value])));
 }

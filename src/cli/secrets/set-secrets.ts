@@ -23,6 +23,7 @@ import { findKey, type NewValue, readEnvValues, readValue } from "./secret-input
 import { clusterForm, secretsOf, staysOnMachine, storeNamespaceOf, withValues } from "./secret-keys.ts";
 import { openStore, reachCluster, releasedSecrets, type StackStore } from "./stack-store.ts";
 import { nextValue, updateStore } from "./store.ts";
+import { unreadHosts } from "../releases/deployed-cluster.ts";
 
 /** `secret set`: stores values where the stack's engine reads them, and replaces the pods that use them. */
 export async function setSecrets(given: Run, name: string): Promise<void> {
@@ -33,6 +34,8 @@ export async function setSecrets(given: Run, name: string): Promise<void> {
   if (values.every(staysOnMachine)) return writeLocal(given, values, "as only the machine that deploys uses it");
   if (isEncrypting(given.stack.config().delivery.secrets))
     return writeLocal(given, values, "from which npx quorum render --for encrypts it");
+  const unread = await unreadHosts(given);
+  if (unread !== undefined) given.log(`warning: if the stack is deployed, it keeps its values, as ${unread}`);
   if (!hasCluster)
     return writeLocal(given, values, "as this checkout has no cluster for the stack yet; up takes it from there");
   await refuseDelivered(given.stack, () => "it has its own source of secrets; see docs/delivery/gitops.md#secrets");

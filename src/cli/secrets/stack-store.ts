@@ -1,15 +1,16 @@
 import type { Config } from "../../config/parse.ts";
-import { isForbidden, type Kubectl, KubectlError, NoResponseError } from "../../engine/kubernetes/kubectl.ts";
+import { isFailedRequest, isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { Stack } from "../../engine/stack-file/load-stack.ts";
-import { attempt } from "../../plan/util/index.ts";
+import { attempt, list } from "../../plan/util/index.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import { lacksKubeconfig } from "../open-engine.ts";
-import { openDeployedCluster } from "../releases/deployed-cluster.ts";
+import { openDeployedCluster, unreadHosts } from "../releases/deployed-cluster.ts";
 import { listReleases, type StackId } from "../releases/release-store.ts";
 import { parseRelease, type Release } from "../releases/release.ts";
 import type { Run } from "../run.ts";
 import { type SecretKey, secretsInSections, storeNamespaces } from "./secret-keys.ts";
 import { readStore, type Store } from "./store.ts";
+import { LocalSecrets } from "./local-secrets.ts";
 
 /** A stack's store, with a client for its cluster. */
 export interface StackStore extends Store {
@@ -29,20 +30,26 @@ export async function openStore(stack: Stack): Promise<StackStore> {
   return { ...(await readStore(kubectl, id, storeNamespaces(config))), kubectl, config, id };
 }
 
-/** Undefined without a cluster that responds: a deployment may create or repair it, or else reports the reason. */
-export async function openIfReachable(run: Run): Promise<StackStore | undefined> {
+/**
+ * Undefined without a cluster that responds: a deployment may create or repair it, or else reports the reason.
+ *
+ * @param needed the secrets whose values this machine lacks
+ * @throws if there are any, and the store cannot be read
+ */
+export async function openIfReachable(run: Run, needed: readonly SecretKey[]): Promise<StackStore | undefined> {
+  let failure: string | undefined;
   try {
-    return (await reachCluster(run)) ? await openStore(run.stack) : undefined;
+    if (await reachCluster(run)) return await openStore(run.stack);
+    failure = await unreadHosts(run);
   } catch (error) {
-    if (
-      ![error, (error as Error).cause].some(
-        (reason) => reason instanceof KubectlError || reason instanceof NoResponseError,
-      )
-    )
-      throw error;
-    run.log(`warning: the stored secrets cannot be read: ${(error as Error).message.split("\n")[0] ?? ""}`);
-    return undefined;
+    if (!isFailedRequest(error)) throw error;
+    failure = (error as Error).message;
+    if (needed.length === 0) run.log(`warning: the stored secrets cannot be read: ${failure.split("\n")[0] ?? ""}`);
   }
+  if (failure === undefined || needed.length === 0) return undefined;
+  throw new Error(
+    `the stored secrets of stack ${run.stack.name} cannot be read, so nothing was changed: ${failure}\nonly if the cluster is new or lost, add ${list(needed.map(({ key }) => key))} to ${new LocalSecrets(run.stack).fileName} (mode 0600)`,
+  );
 }
 
 /** A release, with the secrets that it refers to. */

@@ -1,5 +1,5 @@
 import { ownerLabel } from "../../../components/platform/stack-labels.ts";
-import { isForbidden, type Kubectl, KubectlError } from "../../engine/kubernetes/kubectl.ts";
+import { hasReason, isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { secretStoreEntry, secretStoreName } from "../../plan/platform/index.ts";
@@ -84,7 +84,7 @@ export async function updateStore(
       await kubectl.call([live === undefined ? "create" : "replace", "--validate=ignore", "-f", "-"], { input });
       return;
     } catch (error) {
-      const isConflict = error instanceof KubectlError && /has been modified|already exists/.test(error.message);
+      const isConflict = hasReason(error, "Conflict", "AlreadyExists");
       if (!isConflict || attempts === maxAttempts) throw error;
     }
   }

@@ -8,11 +8,14 @@ import { findKey } from "./secret-input.ts";
 import { secretsOf } from "./secret-keys.ts";
 import { openStore, reachCluster, releasedSecrets, type StackStore } from "./stack-store.ts";
 import { updateStore } from "./store.ts";
+import { unreadHosts } from "../releases/deployed-cluster.ts";
 
 /** `secret unset`: removes a value from the store and from this checkout's file. No pod changes. */
 export async function unsetSecret(run: Run, name: string): Promise<void> {
   const { stack, log } = run;
   const store = (await reachCluster(run)) ? await openStore(stack) : undefined;
+  const unread = await unreadHosts(run);
+  if (unread !== undefined) log(`warning: a value in the stack's store stays, as ${unread}`);
   const local = new LocalSecrets(stack);
   const declared = secretsOf(stack).filter(({ form }) => form !== "plain");
   const keys = new Set([...(store?.values.keys() ?? []), ...local.keys, ...declared.map(({ key }) => key)]);

@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { forwardPort } from "../../system/port-forward.ts";
-import { isNodeFailure, type Kubectl, KubectlError, NoResponseError } from "../kubernetes/kubectl.ts";
+import { isFailedRequest, isNodeFailure, type Kubectl, KubectlError, NoResponseError } from "../kubernetes/kubectl.ts";
 import { type ContainerStatus, type LiveEvent, type LiveProbe, podSpecOf, specOf } from "../kubernetes/live-fields.ts";
-import { getPermitted } from "../kubernetes/read-objects.ts";
+import { getItems } from "../kubernetes/read-objects.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 import { logMask } from "./log-mask.ts";
 import { readSockets, type Sockets } from "./sockets.ts";
@@ -45,7 +45,11 @@ export class Evidence {
   /** @param args arguments of `kubectl get` */
   list<Item = KubeObject>(...args: string[]): Promise<readonly Item[] | undefined> {
     const key = args.join(" ");
-    const items = this.#lists.get(key) ?? getPermitted(this.#kubectl, args);
+    const items =
+      this.#lists.get(key) ??
+      getItems(this.#kubectl, args).catch((error: unknown): undefined => {
+        if (!(error instanceof KubectlError)) throw error;
+      });
     this.#lists.set(key, items);
     return items as Promise<readonly Item[] | undefined>;
   }
@@ -181,7 +185,7 @@ export class Evidence {
 }
 
 function withoutAnswer(error: unknown): undefined {
-  if (error instanceof KubectlError || error instanceof NoResponseError) return undefined;
+  if (isFailedRequest(error)) return undefined;
   throw error;
 }
 

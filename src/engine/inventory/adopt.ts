@@ -2,7 +2,7 @@ import { parseJson, valueAt } from "../../plan/util/index.ts";
 import { stackLabel } from "../../../components/platform/stack-labels.ts";
 import { isOurs, type StackHome } from "./stack-home.ts";
 import type { InventoryEntry } from "./inventory.ts";
-import { type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
+import { hasReason, type Kubectl } from "../kubernetes/kubectl.ts";
 import { type DesiredObject, groupOf, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
 
 /** Kinds of which a stack may have objects that are no longer in its program. */
@@ -177,7 +177,7 @@ export async function replaceAll(
       await kubectl.replace(remaining.map(transfer), { dryRun: false });
       return;
     } catch (error) {
-      if (!(error instanceof KubectlError) || !/has been modified/.test(error.message) || attempt === 5) throw error;
+      if (!hasReason(error, "Conflict") || attempt === 5) throw error;
       remaining = (await kubectl.get(remaining.map(identityOf))).filter(isLeft);
     }
   }

@@ -193,7 +193,12 @@ async function heldByDefinition(
   removed: readonly ObjectIdentity[],
 ): Promise<Contents> {
   const ours = new Set(removed.map(keyOf));
-  const all = await getPermitted(kubectl, [object.metadata.name, "-A", managed]);
+  const all = await getPermitted(kubectl, [object.metadata.name, "-A", managed]).catch((error: unknown) => {
+    // The conversion webhook of the kind may be gone, which must not prevent its removal.
+    if (error instanceof KubectlError) return error;
+    throw error;
+  });
+  if (all instanceof Error) return { object, others: [`contents unknown (${all.message})`] };
   if (all === undefined) return { object, others: [unread] };
   const foreign = all.filter((each) => ownersOf(each).length === 0 && !ours.has(keyOf(identityOf(each))));
   const names = foreign.slice(0, shownNames).map(({ kind, metadata: { namespace, name } }) => {

@@ -1,6 +1,6 @@
 import { ownerLabel, stackLabel } from "../../../components/platform/stack-labels.ts";
 import { valueAt } from "../../plan/util/index.ts";
-import { isForbidden, type Kubectl, KubectlError, LiveObjects } from "../kubernetes/kubectl.ts";
+import { hasReason, isForbidden, type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
 import { getPermitted } from "../kubernetes/read-objects.ts";
 import type { KubeObject, ObjectIdentity } from "../runtime/objects.ts";
 import { isPulumiManaged } from "./adopt.ts";
@@ -78,7 +78,7 @@ export async function markPulumiStack(kubectl: Kubectl, claim: Claim, backend: s
       dryRun: false,
     });
   await write().catch(async (error: unknown) => {
-    if (!(error instanceof KubectlError) || !/namespaces .* not found/.test(error.message)) throw error;
+    if (!hasReason(error, "NotFound")) throw error;
     await kubectl.apply([systemNamespaceObject], { dryRun: false });
     await write();
   });

@@ -2,7 +2,7 @@ import type { types } from "@pulumi/kubernetes";
 import type { Unwrap } from "@pulumi/pulumi";
 import { parseJson } from "../../plan/util/index.ts";
 import { machineToken, runIdentity, runIsDead } from "../../system/lock.ts";
-import { type Kubectl, type KubectlCall, KubectlError } from "../kubernetes/kubectl.ts";
+import { hasReason, type Kubectl, type KubectlCall, KubectlError } from "../kubernetes/kubectl.ts";
 import { inventoryIdentity, systemNamespace, systemNamespaceObject } from "./inventory.ts";
 import { getOne } from "../kubernetes/read-objects.ts";
 
@@ -60,12 +60,12 @@ export class Lease {
     const desired = leaseObject(stack, {}, 0);
     for (let attempt = 0; attempt < 5; attempt++) {
       const response = await write(kubectl, "create", desired, { idempotent: true });
-      if (typeof response !== "string") return new Lease(kubectl, stack, response);
-      if (/namespaces .* not found/.test(response)) {
+      if (!(response instanceof Error)) return new Lease(kubectl, stack, response);
+      if (response.reason === "NotFound") {
         await kubectl.apply([systemNamespaceObject], { dryRun: false });
         continue;
       }
-      if (!/AlreadyExists|already exists/.test(response)) throw new KubectlError([response]);
+      if (response.reason !== "AlreadyExists") throw response;
       const present = await read(kubectl, stack);
       if (present === undefined) continue;
       // A write whose response was lost.
@@ -81,7 +81,7 @@ export class Lease {
         "replace",
         leaseObject(stack, present.metadata, (present.spec.leaseTransitions ?? 0) + 1, desired.spec.acquireTime),
       );
-      if (typeof taken !== "string") return new Lease(kubectl, stack, taken);
+      if (!(taken instanceof Error)) return new Lease(kubectl, stack, taken);
     }
     throw new Error(`other runs repeatedly acquire the Lease of stack ${stack}; wait until they end`);
   }
@@ -110,16 +110,16 @@ export class Lease {
 
   async #renew(): Promise<void> {
     const startedAt = performance.now();
-    const response = await this.#write().catch(String);
-    if (typeof response !== "string") {
+    const response = await this.#write().catch((error: unknown) => error as Error);
+    if (!(response instanceof Error)) {
       this.#object = response;
       this.#renewedAt = startedAt;
     } else if (
-      /Conflict|NotFound|not found/.test(response) ||
+      hasReason(response, "Conflict", "NotFound") ||
       performance.now() - this.#renewedAt > durationSeconds * 1000
     ) {
       this.#lost = new Error(
-        `this run lost the Lease of stack ${this.#stack} (${response}); check whether another run is active, then run the command again`,
+        `this run lost the Lease of stack ${this.#stack} (${response.message}); check whether another run is active, then run the command again`,
       );
       this.#stop();
     } else {
@@ -132,10 +132,10 @@ export class Lease {
     clearTimeout(this.#retry);
   }
 
-  /** The renewed Lease, or the API server's error message. */
-  async #write(): Promise<LeaseObject | string> {
+  /** The renewed Lease, or the API server's error. */
+  async #write(): Promise<LeaseObject | KubectlError> {
     const response = await this.#replace();
-    if (typeof response !== "string" || !response.includes("Conflict")) return response;
+    if (!hasReason(response, "Conflict")) return response;
     // A renewal whose response was lost has also changed the resourceVersion.
     const present = await read(this.#kubectl, this.#stack, renewal);
     if (present === undefined || !isSameLeaseTerm(present, this.#object)) return response;
@@ -143,7 +143,7 @@ export class Lease {
     return this.#replace();
   }
 
-  #replace(): Promise<LeaseObject | string> {
+  #replace(): Promise<LeaseObject | KubectlError> {
     const { metadata, spec } = this.#object;
     const renewed = leaseObject(this.#stack, metadata, spec.leaseTransitions ?? 0, spec.acquireTime);
     return write(this.#kubectl, "replace", renewed, renewal);
@@ -186,19 +186,19 @@ function leaseObject(
 const read = (kubectl: Kubectl, stack: string, call?: KubectlCall) =>
   getOne<LeaseObject>(kubectl, "lease", systemNamespace, leaseName(stack), call);
 
-/** The written Lease, or the API server's error message. */
+/** The written Lease, or the API server's error. */
 async function write(
   kubectl: Kubectl,
   verb: "create" | "replace",
   lease: object,
   call: KubectlCall = {},
-): Promise<LeaseObject | string> {
+): Promise<LeaseObject | KubectlError> {
   const input = JSON.stringify(lease);
   try {
     const text = await kubectl.call([verb, "-f", "-", "-o", "json"], { ...call, input, evenIfInterrupted: true });
     return parseJson(text, "kubectl's output") as LeaseObject;
   } catch (error) {
-    if (error instanceof KubectlError) return error.message;
+    if (error instanceof KubectlError) return error;
     throw error;
   }
 }

@@ -1,7 +1,7 @@
 import { parseQuantity } from "../../plan/objects/index.ts";
 import { oneProblem, type Problem, valueAt } from "../../plan/util/index.ts";
 import { claimUsers, volumeNameOf } from "../../plan/workloads/index.ts";
-import { type Kubectl, KubectlError, LiveObjects } from "../kubernetes/kubectl.ts";
+import { isForbidden, type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
 import { specOf } from "../kubernetes/live-fields.ts";
 import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
 
@@ -76,7 +76,7 @@ async function growthObstacle(kubectl: Kubectl, claim: KubeObject | undefined): 
   const [found] = await kubectl
     .get([{ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", name }])
     .catch((error: unknown) => {
-      if (error instanceof KubectlError) return [];
+      if (isForbidden(error)) return [];
       throw error;
     });
   if (found === undefined || found["allowVolumeExpansion"] === true) return undefined;

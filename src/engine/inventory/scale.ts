@@ -1,7 +1,7 @@
 import { withoutKeys } from "../../plan/util/index.ts";
 import { type LiveSpec, specOf } from "../kubernetes/live-fields.ts";
 import { appliedFields } from "./adopt.ts";
-import { type Kubectl, KubectlError, LiveObjects } from "../kubernetes/kubectl.ts";
+import { hasReason, type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
 import { describe, type DesiredObject, identityOf, type KubeObject } from "../runtime/objects.ts";
 
 /** Field manager that keeps the number of replicas after quorum has given it up, until another one sets it. */
@@ -63,7 +63,7 @@ export async function releaseReplicas(
       await kubectl.apply(claims, { dryRun: false, manager: scaleManager, force: false });
       return;
     } catch (error) {
-      if (!(error instanceof KubectlError) || !/conflict/i.test(error.message)) throw error;
+      if (!hasReason(error, "Conflict")) throw error;
       if (attempt === 5)
         throw new Error(
           `spec.replicas of ${ours.map((each) => describe(identityOf(each))).join(", ")} changed again while its ownership was transferred; run up again`,

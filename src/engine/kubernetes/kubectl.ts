@@ -1,21 +1,19 @@
 import { parseJson } from "../../plan/util/index.ts";
-import { isForbidden, KubectlClient, KubectlError, resourceName } from "../../system/kubectl.ts";
+import { isForbidden, KubectlError } from "../../system/kubectl-errors.ts";
+import { KubectlClient, resourceName } from "../../system/kubectl.ts";
 import { pause, type ProcessResult } from "../../system/process.ts";
 import { maskSecrets } from "../../system/secret-values.ts";
 import { describe, identityOf, keyOf, type KubeObject, mayOwn, type ObjectIdentity } from "../runtime/objects.ts";
 
+export type { KubectlCall, KubectlSettings, KubectlTarget } from "../../system/kubectl.ts";
 export {
+  hasReason,
+  isFailedRequest,
   isForbidden,
-  type KubectlTarget,
-  type KubectlCall,
+  isNodeFailure,
   KubectlError,
-  type KubectlSettings,
   NoResponseError,
-} from "../../system/kubectl.ts";
-
-/** Whether the API server could not reach the kubelet for a request to a pod. */
-export const isNodeFailure = (error: unknown): boolean =>
-  error instanceof Error && /error dialing backend|:10250\b/.test(error.message);
+} from "../../system/kubectl-errors.ts";
 
 /** The namespace of the inventories, Leases and releases of all stacks. */
 export const systemNamespace = "quorum-system";

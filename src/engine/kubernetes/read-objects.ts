@@ -1,5 +1,5 @@
 import { parseJson } from "../../plan/util/index.ts";
-import { type Kubectl, type KubectlCall, KubectlError } from "./kubectl.ts";
+import { hasReason, type Kubectl, type KubectlCall } from "./kubectl.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 
 export type KubectlCaller = Pick<Kubectl, "call">;
@@ -31,7 +31,10 @@ export async function getItems<Item = KubeObject>(
   return (parseJson(text, "kubectl's output") as { items: Item[] }).items;
 }
 
-/** Like `getItems`, but undefined if access is denied: an account that can change a stack may not be able to read everything else. */
+/**
+ * Like `getItems`, but undefined if the cluster lacks the kind, or if access is denied: an account that can change a stack may not be able
+ * to read everything else.
+ */
 export async function getPermitted<Item = KubeObject>(
   kubectl: KubectlCaller,
   args: readonly string[],
@@ -39,7 +42,7 @@ export async function getPermitted<Item = KubeObject>(
   try {
     return await getItems<Item>(kubectl, args);
   } catch (error) {
-    if (error instanceof KubectlError) return undefined;
+    if (hasReason(error, "Forbidden", "NotServed")) return undefined;
     throw error;
   }
 }

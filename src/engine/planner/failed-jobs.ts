@@ -1,7 +1,7 @@
 import { jobLabel } from "../../plan/jobs/index.ts";
 import { withoutKeys } from "../../plan/util/index.ts";
 import { appliersOf } from "../inventory/adopt.ts";
-import { isForbidden, type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
+import { hasReason, isForbidden, type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
 import { servingKinds, specOf, templateOf, trueCondition } from "../kubernetes/live-fields.ts";
 import { getItems } from "../kubernetes/read-objects.ts";
 import { newestFirst } from "../kubernetes/workload-pods.ts";
@@ -88,7 +88,7 @@ export async function deleteFailed(kubectl: Kubectl, failed: KubeObject, timeout
   const options = { apiVersion: "v1", kind: "DeleteOptions", propagationPolicy: "Foreground", preconditions: { uid } };
   const path = `/apis/batch/v1/namespaces/${namespace}/jobs/${name}`;
   await kubectl.call(["delete", "--raw", path, "-f", "-"], { input: JSON.stringify(options) }).catch((error) => {
-    if (!(error instanceof KubectlError) || !/Conflict|NotFound/.test(error.message)) throw error;
+    if (!hasReason(error, "Conflict", "NotFound")) throw error;
   });
   await kubectl.waitUntilGone([identityOf(failed)], timeoutSeconds);
 }

@@ -1,7 +1,7 @@
 import { knownImages } from "../../config/read-known-images.ts";
 import { claimUsers } from "../../plan/workloads/index.ts";
 import type { ObjectChange } from "../planner/changes.ts";
-import { type Kubectl, KubectlError, LiveObjects, NoResponseError } from "../kubernetes/kubectl.ts";
+import { hasReason, type Kubectl, LiveObjects, NoResponseError } from "../kubernetes/kubectl.ts";
 import { followsRelease, type GoodState, rollsBack, servingTemplate } from "../kubernetes/last-good.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
 import { NotReadyError, type WaitSettings, waitUntilReady } from "./wait.ts";
@@ -173,7 +173,7 @@ export function restoreByReplace(kubectl: Kubectl): RollbackSettings["restore"] 
         return;
       } catch (error) {
         // A controller may have written the object since we read it.
-        if (!(error instanceof KubectlError) || !/has been modified/.test(error.message) || attempt === 5) throw error;
+        if (!hasReason(error, "Conflict") || attempt === 5) throw error;
       }
     }
   };

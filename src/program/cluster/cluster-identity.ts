@@ -1,6 +1,6 @@
 import type { ClusterRecordFile } from "../../config/record-file.ts";
-import { KubectlError } from "../../system/kubectl.ts";
 import type { ReadApiPath } from "./scrape-targets.ts";
+import { isForbidden } from "../../system/kubectl-errors.ts";
 
 /** A cluster has no ID of its own, but its namespace kube-system cannot be deleted. */
 export async function readClusterId(read: ReadApiPath): Promise<string | undefined> {
@@ -28,7 +28,7 @@ export async function refuseOtherCluster(
   if (expected === undefined) return;
   const [file, context] = [`cluster.${stack}.yaml`, `context "${config.controlPlane.context ?? ""}"`];
   const live = await readClusterId(read).catch((error: unknown) => {
-    if (!((error as Error).cause instanceof KubectlError)) throw error;
+    if (!isForbidden(error)) throw error;
     warn(`whether ${context} is the cluster of ${file} is not checked: ${(error as Error).message}`);
     return expected;
   });

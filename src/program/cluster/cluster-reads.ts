@@ -2,7 +2,8 @@ import { writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseJson } from "../../plan/util/index.ts";
-import { KubectlClient, KubectlError, resourceName } from "../../system/kubectl.ts";
+import { hasReason, KubectlError } from "../../system/kubectl-errors.ts";
+import { KubectlClient, resourceName } from "../../system/kubectl.ts";
 import { toolPath } from "../../local/tools.ts";
 import { inTemporaryDirectory } from "../../system/files.ts";
 
@@ -42,8 +43,7 @@ async function read<Value>(
     return parseJson(await kubectl.call(["get", ...args]), "kubectl's output") as Value;
   } catch (error) {
     if (!(error instanceof KubectlError)) throw error;
-    if (/NotFound|doesn't have a resource type|could not find the requested resource/i.test(error.message))
-      return undefined;
+    if (hasReason(error, "NotFound", "NotServed")) return undefined;
     throw new Error(`${subject} cannot be read: ${error.message}`, { cause: error });
   }
 }

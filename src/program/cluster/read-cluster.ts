@@ -37,6 +37,7 @@ import {
   type ReadApiPath,
   readItems,
 } from "./scrape-targets.ts";
+import { isForbidden } from "../../system/kubectl-errors.ts";
 
 /** A property of the cluster that could not be read. */
 export interface UnreadFact {
@@ -270,7 +271,7 @@ async function findApiVersions(
     // A user who cannot read them has not created any either.
     readItems<{ metadata: Metadata; spec: { group: string } }>(read, `/apis/${kind}?${selector}`).catch(
       (error: unknown) => {
-        if (/forbidden/i.test((error as Error).message)) return [];
+        if (isForbidden(error)) return [];
         throw error;
       },
     ),
@@ -295,6 +296,8 @@ async function findApis(
   // A user who cannot read the CRD has not created it either.
   const definition = await read<{ readonly metadata: Metadata }>(
     `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/gateways.${gatewayApi}`,
-  ).catch(() => undefined);
+  ).catch((error: unknown): undefined => {
+    if (!isForbidden(error)) throw error;
+  });
   return isOwn(definition?.metadata) ? found.filter((api) => api !== gatewayApi) : found;
 }

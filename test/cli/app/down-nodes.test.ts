@@ -47,7 +47,7 @@ async function statusWith({ isMarked = true, readsNodes = true }) {
   fakeProgram(
     "kubectl",
     `case "$*" in
-  *"get nodes"*) ${readsNodes ? print(object("Node", "b", { status: { conditions } })) : "echo Forbidden >&2; exit 1"};;
+  *"get nodes"*) ${readsNodes ? print(object("Node", "b", { status: { conditions } })) : "echo 'Error from server (Forbidden)' >&2; exit 1"};;
   *"get deployments"*) ${print(deployment, podOn("b", !isMarked))};;
   *web-b*) touch ${asked}; exec sleep 600;;
   *) exit 1;;

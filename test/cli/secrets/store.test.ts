@@ -17,7 +17,8 @@ function apiServer() {
     if (verb === "get") return stored === undefined ? "" : JSON.stringify(stored);
     const object = JSON.parse(input) as KubeObject;
     const { resourceVersion = String(version) } = object.metadata as { resourceVersion?: string };
-    if (verb === "create" && stored !== undefined) throw new KubectlError(["secrets already exists"]);
+    if (verb === "create" && stored !== undefined)
+      throw new KubectlError(["Error from server (AlreadyExists): secrets already exists"]);
     if (resourceVersion !== String(version)) throw new KubectlError(["the object has been modified"]);
     stored = { ...object, metadata: { ...object.metadata, resourceVersion: String(++version) } };
     return "";

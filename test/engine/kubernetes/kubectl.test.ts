@@ -16,6 +16,8 @@ import { kubernetes, object, registration } from "../../support/engine-objects.t
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { readAll, readPath } from "../../../src/program/cluster/cluster-reads.ts";
+import { getPermitted } from "../../../src/engine/kubernetes/read-objects.ts";
 
 /** A fake kubectl that records its calls and input, and then runs a script. */
 function kubectl(script: string, access: KubectlTarget = { context: "ctx" }) {
@@ -84,7 +86,11 @@ echo '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"c"}}'`;
     const { kubectl: client, calls, directory } = kubectl(script);
     process.env["FOLDER"] = directory;
     expect(await client.get([config, thing])).toHaveLength(1);
-    expect(calls()).toHaveLength(2);
+    expect(calls().map((call) => /get \S+ \S+/.exec(call)?.[0])).toEqual([
+      "get -f -",
+      "get --raw /version",
+      "get -f -",
+    ]);
     expect(await client.get([thing])).toEqual([]);
   });
 
@@ -169,7 +175,7 @@ echo '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"c"}}'`;
     const { kubectl: client, calls } = kubectl(script);
     expect(await client.listByLabel([{ apiVersion: "v1", kind: "ConfigMap" }, thing], "a=b")).toEqual([]);
     expect(calls()[0]).toContain("get ConfigMap.v1.,Thing.v1.example.com -A -l a=b");
-    expect(calls()[1]).toContain("get ConfigMap.v1. -A -l a=b");
+    expect(calls()[2]).toContain("get ConfigMap.v1. -A -l a=b");
   });
 });
 
@@ -269,4 +275,38 @@ test.each([
   [`The StatefulSet "db" is invalid: spec: Forbidden: updates to statefulset spec are forbidden`, false],
 ])("%s is a missing permission: %s", (line, expected) => {
   expect(isForbidden(new KubectlError([line]))).toBe(expected);
+});
+
+describe("a read that has failed is not an absent object", () => {
+  const reads = (client: Kubectl) => [
+    () => readPath(client, "/apis/example.com/v1"),
+    () => readAll(client, "pods"),
+    () => getPermitted(client, ["pods"]),
+    () => client.get([config]),
+  ];
+
+  test.each([
+    "ModuleNotFoundError: awscli",
+    "An error occurred (ResourceNotFoundException)",
+    "403 Forbidden",
+    "Error from server (NotFound): secrets token not found",
+    "dial tcp 127.0.0.1:8000: connection refused",
+  ])("if a login plugin prints %s", async (line) => {
+    const ending = "Unable to connect to the server: getting credentials: exec: executable login failed";
+    for (const index of [0, 1, 2, 3]) {
+      const { kubectl: client } = kubectl(`echo '${line}' >&2; echo '${ending}' >&2; exit 1`);
+      await expect(reads(client)[index]?.()).rejects.toThrow(`(kubectl get ns must work):\n${line}`);
+    }
+  });
+
+  test("if the API server fails it", async () => {
+    const { kubectl: client } = kubectl("echo 'Error from server (InternalError): KMS: KeyNotFound' >&2; exit 1");
+    for (const read of reads(client)) await expect(read()).rejects.toThrow("KeyNotFound");
+  });
+
+  test("if a gateway answers 404, which kubectl ignores once it has cached the kinds", async () => {
+    const { kubectl: client } = kubectl(`case "$*" in *--ignore-not-found*) exit 0;; esac
+echo 'Error from server (NotFound): the server could not find the requested resource' >&2; exit 1`);
+    for (const read of reads(client)) await expect(read()).rejects.toThrow("no API server is behind that address");
+  });
 });

@@ -45,7 +45,7 @@ describe("waiting for objects", () => {
           const { events = [] } = now();
           return events instanceof Error ? Promise.reject(events) : Promise.resolve(JSON.stringify({ items: events }));
         }
-        if (args[1] !== "storageclasses") return Promise.reject(new KubectlError(["forbidden"]));
+        if (args[1] !== "storageclasses") return Promise.reject(new KubectlError(["Error from server (Forbidden)"]));
         return Promise.resolve(
           JSON.stringify({ items: [{ metadata: { name: "late" }, volumeBindingMode: "WaitForFirstConsumer" }] }),
         );

@@ -1,0 +1,60 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { fakeProgram } from "../support/fake-program.ts";
+import { installedCopy } from "../support/installed-copy.ts";
+
+const run = installedCopy();
+const record = "format: 2\nid: 11111111-1111-4111-8111-111111111111\n";
+const stack = {
+  controlPlane: { mode: "existing", context: "team" },
+  platform: "shared",
+  services: { web: { image: `nginx:1.29@sha256:${"a".repeat(64)}`, secrets: { env: { KEY: { secure: "unset" } } } } },
+};
+
+const failWith = (stderr: string) =>
+  fakeProgram("kubectl", `case "$*" in *"config view"*) echo '{}';; *) cat >&2 <<'END'\n${stderr}\nEND\nexit 1;; esac`);
+
+const login = `ModuleNotFoundError: No module named 'awscli'
+Unable to connect to the server: getting credentials: exec: executable aws failed with exit code 1`;
+const gateway = "Error from server (NotFound): the server could not find the requested resource";
+const expired =
+  "Unable to connect to the server: tls: failed to verify certificate: x509: certificate has expired or is not yet valid";
+
+test.each([
+  ["status", "No module named 'awscli'", login],
+  ["inspect", "No module named 'awscli'", login],
+  ["inspect", "no API server is behind that address", gateway],
+  ["up", "control-plane renew", expired],
+  ["up", "failed to decrypt", "Error from server (InternalError): Internal error occurred: failed to decrypt"],
+])("%s fails with '%s', advises no repair of what is intact, and keeps the record", async (command, cause, stderr) => {
+  failWith(stderr);
+  const files = { "Pulumi.shop.yaml": stack, "cluster.shop.yaml": record };
+  const { code, text, root } = await run(`${command} --stack shop`, files);
+  expect(text).toContain(cause);
+  expect(text).not.toMatch(/quorum inspect|secret set|another cluster/);
+  expect(code).not.toBe(0);
+  expect(readFileSync(join(root, "cluster.shop.yaml"), "utf8")).toBe(record);
+});
+
+test.each(["up", "credentials revoke deploy"])(
+  "%s does not take a server that refuses the login for a new one",
+  async (command) => {
+    failWith("unused");
+    fakeProgram("ssh", "echo 'Permission denied (publickey).' >&2; exit 255");
+    const controlPlane = {
+      mode: "kubeadm",
+      clusterName: "shop",
+      kubernetesVersion: "1.37.2",
+      ssh: { agent: true },
+      hosts: { a: { address: "192.0.2.1" } },
+    };
+    const files = {
+      "Pulumi.shop.yaml": { controlPlane, services: stack.services, monitoring: { prometheus: { enabled: false } } },
+    };
+    const { code, text } = await run(`${command} --stack shop`, files, { SSH_AUTH_SOCK: "/dev/null" });
+    expect(text).toContain("cannot be read from its hosts");
+    expect(text).not.toMatch(/not deployed|secret set/);
+    expect(code).not.toBe(0);
+  },
+);
