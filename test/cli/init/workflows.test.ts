@@ -68,7 +68,7 @@ test("images for ARM are built on an ARM runner", async () => {
   const preview = {
     "quorum:edition": 4,
     "quorum:ephemeral": true,
-    "quorum:controlPlane": { context: "shared" },
+    "quorum:controlPlane": { mode: "existing", context: "shared" },
     "quorum:monitoring": { prometheus: { enabled: false } },
     "quorum:platform": "shared",
     "quorum:namespaces": { apps: "shop-${stack}", monitoring: "shop-${stack}-monitoring" },
