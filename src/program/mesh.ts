@@ -7,7 +7,7 @@ import { nameAfter } from "../../components/platform/derive.ts";
 import { istioProfileOf } from "../plan/cluster/index.ts";
 import { authoritySecret, hasEgressGateway, partPriorityClass, parts, ports } from "../plan/catalog/index.ts";
 import { planEdge } from "../plan/mesh/index.ts";
-import { isServed, istioCharts } from "../local/charts.ts";
+import { istioCharts } from "../local/charts.ts";
 import { cacheDir } from "../system/paths.ts";
 import { istioRelease } from "../local/toolchain/index.ts";
 import { toolPath } from "../local/tools.ts";
@@ -16,6 +16,7 @@ import type { StackContext } from "./context.ts";
 import { checkExistingMesh } from "./existing-mesh.ts";
 import { priorityClassOfPart } from "./monitoring/part-args.ts";
 import type { Platform } from "./platform.ts";
+import { savedChart } from "./saved-charts.ts";
 
 /**
  * Installs the stack's own Istio, if configured.
@@ -115,8 +116,18 @@ async function createIstio(
 
 /** The charts of a release never change, so their rendered objects are cached. A stock build gets those of the module that it is built from. */
 async function charts({ charts: source, build }: StackContext["config"]["mesh"]): Promise<IstioCharts> {
-  if (source !== undefined) return istioChartsAt(source, istioRelease);
-  const isPublished = build === "official" && (await isServed(istioRepository));
-  const found = isPublished ? istioRepository : await istioCharts();
-  return { ...istioChartsAt(found, istioRelease), keptIn: join(cacheDir, "charts") };
+  const ofModule = async (): Promise<IstioCharts["places"]> => istioChartsAt(await istioCharts(), istioRelease).places;
+  const isDefault = source === undefined;
+  const keptIn = isDefault ? join(cacheDir, "charts") : undefined;
+  if (isDefault && build !== "official") return { places: await ofModule(), keptIn };
+  const { places } = istioChartsAt(source ?? istioRepository, istioRelease);
+  const saved = (role: keyof typeof places) =>
+    savedChart(places[role], isDefault ? async () => (await ofModule())[role].chart : undefined);
+  const [base, istiod, cni, gateway] = await Promise.all([
+    saved("base"),
+    saved("istiod"),
+    saved("cni"),
+    saved("gateway"),
+  ]);
+  return { places: { base, istiod, cni, gateway }, keptIn };
 }

@@ -7,6 +7,7 @@ import {
   policyEnforcer,
   scratchClassOf,
   secretCopies,
+  harborChart,
 } from "../plan/platform/index.ts";
 import { stackBackups, workloadEntries } from "../plan/workloads/index.ts";
 import { limitsCriticalPods } from "../plan/cluster/index.ts";
@@ -30,6 +31,7 @@ import { SecurityBaseline } from "../../components/platform/security-baseline.ts
 import { defaultsOf } from "../config/schema/editions.ts";
 import { toolPath } from "../local/tools.ts";
 import type { StackContext } from "./context.ts";
+import { savedChart } from "./saved-charts.ts";
 
 /** The foundation of applications and monitoring. */
 export interface Platform {
@@ -216,11 +218,18 @@ export async function createRegistry({ config, provider, images }: StackContext,
     );
   }
   if (registry?.kind === "harbor") {
+    const source = registry.chart ?? harborChart.repository;
+    const { chart, repository } = await savedChart(
+      /^https?:\/\//.test(source)
+        ? { chart: harborChart.name, version: harborChart.version, repository: source }
+        : { chart: source },
+    );
     new Harbor(
       "harbor",
       {
         ...config.images,
         ...registry,
+        chart: repository ?? chart,
         helm: await toolPath("helm"),
         namespace: config.namespaces.registry,
         storageClassName: storage.className,

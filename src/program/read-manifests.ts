@@ -7,13 +7,14 @@ import { type Problem, problemAt } from "../plan/util/index.ts";
 import { renderChart } from "../../components/platform/chart.ts";
 import type { Config } from "./load-config.ts";
 import type { ValuePath } from "../config/encrypted.ts";
+import { Interrupted } from "../system/errors.ts";
 import { projectRoot } from "../system/paths.ts";
 import { acmeKey } from "../config/acme.ts";
-import type { ChartEntry } from "../config/load-balancer-charts.ts";
-import { certManagerModuleChart, isServed } from "../local/charts.ts";
+import { certManagerModuleChart } from "../local/charts.ts";
 import { toolPath } from "../local/tools.ts";
 import { namingProblems } from "./chart-names.ts";
 import { readManifestFiles } from "./manifest-files.ts";
+import { savedChart } from "./saved-charts.ts";
 
 /** Settings of a configuration that determine where objects are read from. */
 export interface ManifestInputs extends Pick<Config, "manifests" | "charts" | "namespaces"> {
@@ -74,37 +75,33 @@ export async function readManifestSources({
   }
   const helm = Object.keys(charts).length > 0 ? await toolPath("helm") : "";
   for (const [name, entry] of Object.entries(charts)) {
-    const { chart, repository, version, values, objects: more = [], ...settings } = await withReachableSource(entry);
+    const { chart, repository, version, values, objects: more = [], ...settings } = entry;
     const { key = `quorum:charts.${name}` } = settings;
     const inProject = repository === undefined && existsSync(resolve(projectRoot, chart));
-    const render = (given: typeof values) =>
-      renderChart(name, {
-        helm,
-        chart: inProject ? resolve(projectRoot, chart) : chart,
-        repository,
-        version,
-        values: given,
-        namespace: namespaceOf(settings),
-        kubernetesVersion: kubernetesVersion ?? newestKubernetes,
-        apiVersions: [aggregationApi, ...(cluster?.apiVersions ?? [])],
-      });
     const secret = encrypted.filter((path) => path[0] === "charts" && path[1] === name && path[2] === "values");
     let objects: ChartPlan;
     try {
+      const location = inProject
+        ? { chart: resolve(projectRoot, chart) }
+        : await savedChart({ chart, repository, version }, key === acmeKey ? certManagerModuleChart : undefined);
+      const render = (given: typeof values) =>
+        renderChart(name, {
+          helm,
+          ...location,
+          values: given,
+          namespace: namespaceOf(settings),
+          kubernetesVersion: kubernetesVersion ?? newestKubernetes,
+          apiVersions: [aggregationApi, ...(cluster?.apiVersions ?? [])],
+        });
       objects = render(values);
       const inValues = secret.map((path) => path.slice(3));
       problems.push(...namingProblems(key, inValues, { values, objects, render }));
     } catch (error) {
+      if (error instanceof Interrupted) throw error;
       problems.push(problemAt(key, `cannot be used: ${(error as Error).message}`));
       continue;
     }
     add(name, key, { ...objects, rest: [...objects.rest, ...more] }, settings);
   }
   return { additions: withScopes(sources), problems };
-}
-
-/** The stack's own cert-manager is also available where only package registries are. */
-async function withReachableSource(entry: ChartEntry): Promise<ChartEntry> {
-  if (entry.key !== acmeKey || entry.repository === undefined || (await isServed(entry.repository))) return entry;
-  return { ...entry, chart: await certManagerModuleChart(), repository: undefined, version: undefined };
 }

@@ -45,10 +45,12 @@ export function installedCopy(): RunInClone {
     const { root } = temporaryWorkspace({ "Pulumi.yaml": project, ...(Object.fromEntries(texts) as object) });
     for (const name of Object.keys(files)) if (name.startsWith(".quorum/")) chmodSync(join(root, name), 0o600);
     const noLogin = { PULUMI_HOME: join(root, ".pulumi"), PULUMI_BACKEND_URL: "", PULUMI_ACCESS_TOKEN: "" };
+    // Nothing listens there, so no public registry or chart site is asked.
+    const offline = { HTTPS_PROXY: "http://127.0.0.1:1", NO_PROXY: "", no_proxy: "" };
     const args = [script, ...line.split(" ")];
     const { code, stdout, stderr } = await runProcess(process.execPath, args, {
       cwd: root,
-      env: { ...noLogin, CI: "true", NODE_COMPILE_CACHE: join(installed, "compiled"), ...env },
+      env: { ...noLogin, ...offline, CI: "true", NODE_COMPILE_CACHE: join(installed, "compiled"), ...env },
     });
     return { code, text: stdout + stderr, root };
   };
