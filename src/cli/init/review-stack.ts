@@ -6,8 +6,9 @@ import { evaluateRender } from "../../engine/session/enforce-policy.ts";
 import { Stack } from "../../engine/stack-file/load-stack.ts";
 import { stackText } from "../../import/stack/stack-file-text.ts";
 import { acmeHostnames, hostPortAddresses } from "../../plan/ingress/index.ts";
-import { isPrivateAddress } from "../../plan/util/index.ts";
+import { isPrivateAddress, mapOf, withoutKeys } from "../../plan/util/index.ts";
 import { Interrupted } from "../../system/errors.ts";
+import { pause } from "../../system/process.ts";
 import { capacityOf, reportCapacity } from "../control-plane/check-capacity.ts";
 import type { Log } from "../output.ts";
 
@@ -18,24 +19,50 @@ import type { Log } from "../output.ts";
  */
 export async function reviewStack(name: string, file: string, log: Log): Promise<void> {
   const stack = new Stack({ stack: name });
-  const violations = await evaluateRender(stack, () => undefined).then(refusals, (error: unknown) => {
-    if (error instanceof Interrupted) throw error;
-    log(`warning: the stack is not checked, as it cannot be rendered yet: ${(error as Error).message}`);
-  });
+  const rendered = await renderReachable(stack, log);
   // The policy stays mandatory: what the new stack violates becomes an exception, which its owner can see and remove.
-  const accepted = violations ?? [];
+  const accepted = rendered?.violations ?? [];
   for (const violation of accepted.filter(({ rule }) => rule !== "backups"))
     log(`warning: accepted in quorum:policy.exceptions: ${violationLine(violation)}`);
   const unique = new Map(accepted.map(({ rule, object }) => [`${rule} ${object}`, { rule, object }]));
-  const exceptions = (violations === undefined ? [{ rule: "backups", object: "*" }] : [...unique.values()]).map(
-    (item) => ({
-      ...item,
-      reason: item.rule === "backups" ? "backups are not set up yet" : "the app was imported like this",
-    }),
-  );
+  const exceptions = [...unique.values()].map((item) => ({
+    ...item,
+    reason: item.rule === "backups" ? "backups are not set up yet" : "the app was imported like this",
+  }));
   if (exceptions.length > 0) appendFileSync(file, stackText([], { policy: { exceptions } }).replace("config:\n", ""));
   for (const line of nextSteps(name, stack.config())) log(line);
-  if (violations !== undefined) reportCapacity({ stack, log }, await capacityOf({ stack, log }, "file"));
+  if (rendered !== undefined) reportCapacity({ stack, log }, await capacityOf({ stack: rendered.stack, log }, "file"));
+}
+
+/** The violations of the whole stack, or else of the stack without its charts, whose sites may be down. Says what is left unchecked. */
+async function renderReachable(
+  whole: Stack,
+  log: Log,
+): Promise<{ readonly stack: Stack; readonly violations: ReturnType<typeof refusals> } | undefined> {
+  const withoutCharts = whole.with({
+    rewrite: (sections) => ({
+      ...withoutKeys(sections, "quorum:charts"),
+      "quorum:ingress": withoutKeys(mapOf(sections["quorum:ingress"]), "acme"),
+    }),
+  });
+  let reason: string | undefined;
+  for (const stack of [whole, withoutCharts])
+    try {
+      const violations = refusals(await evaluateRender(stack, () => undefined));
+      if (reason !== undefined)
+        log(`warning: the stack's policy and size are checked without its charts, which up needs: ${reason}`);
+      return { stack, violations };
+    } catch (error) {
+      if (error instanceof Interrupted) throw error;
+      reason ??= (error as Error).message;
+      // The SDK repeats an error as unhandled rejections, which would fail the next render.
+      await pause(50);
+    }
+  log(`warning: the stack is not checked, as it cannot be rendered yet: ${reason ?? ""}`);
+  log(
+    `once that is fixed, run npx quorum policy --stack ${whole.name}, and correct each violation or add it to quorum:policy.exceptions`,
+  );
+  return undefined;
 }
 
 function nextSteps(stack: string, config: Config): string[] {

@@ -37,7 +37,11 @@ const description = (size = "2 4007000 41100000"): Response => ({
   text: `quorum-operation\nsize ${size}\nmachine x86_64\naddress 203.0.113.11\nkey ssh-ed25519 AAAAC3NzaC1lZDI1NTE5\n`,
 });
 
-async function create(described: Response, files: Record<string, string | Record<string, unknown>> = app) {
+async function create(
+  described: Response,
+  files: Record<string, string | Record<string, unknown>> = app,
+  hasChart = true,
+) {
   const scripts = await fakeSsh((_, script) => {
     if (script === "") return { code: 0, text: "user debian\nhostname 203.0.113.11\nport 22\n" };
     return script.includes("uname -m") ? described : undefined;
@@ -48,6 +52,7 @@ async function create(described: Response, files: Record<string, string | Record
     "deploy/charts/cert-manager/Chart.yaml": "name: cert-manager\nversion: 1.0.0\n",
   });
   fakeProgram("go", `echo '${JSON.stringify({ Dir: module })}'`);
+  if (!hasChart) for (const name of ["helm", "go"]) fakeProgram(name, "exit 1");
   fakeProgram("docker", "exit 1");
   const run = await runInClone(
     "init prod --host debian@203.0.113.11 --domain shop.example.com",
@@ -204,4 +209,13 @@ prototype.resolve6 = async () => [];`;
 
   await fakeSsh(() => ({ code: 255, text: "Permission denied (publickey).\n" }));
   expect((await run("logs web")).text).toMatch(/cannot be read from its hosts: .*Permission denied.*ssh-add/);
+});
+
+test("without cert-manager's chart, the rest of the stack is still checked", async () => {
+  const large = app["compose.yaml"].replace("worker: {", "worker: { mem_reservation: 6g, mem_limit: 6g,");
+  const { text, file } = await create(description(), { ...app, "compose.yaml": large }, false);
+  expect(readFileSync(file, "utf8")).toContain("{ rule: backups, object: quorum:services.db.volumes,");
+  expect(readFileSync(file, "utf8")).not.toContain('"*"');
+  expect(text).toContain("checked without its charts");
+  expect(text).toContain("the size of stack prod");
 });
