@@ -1,6 +1,7 @@
 import type { Engine, UpOptions } from "../engine/engine.ts";
 import { warnOfQuietFaults } from "./app/quiet-faults.ts";
 import { checkCapacity } from "./control-plane/check-capacity.ts";
+import { checkPublished } from "./images/check-published.ts";
 import { pinTags } from "./images/pin-tags.ts";
 import { chooseCluster } from "./options/choose-cluster.ts";
 import type { Options } from "./options/options.ts";
@@ -89,6 +90,7 @@ export async function deployStack(run: Run, app: AppSource, hooks: DeployHooks =
     // A rollback or the repair of a host must not be refused.
     (app.from === "checkout" || app.from === "images") &&
       ((current: Run) => checkCapacity(current, current.hosts === undefined ? "nodes" : "ssh")),
+    (app.from === "checkout" || app.from === "images") && checkPublished,
     isCommand && app.from === "checkout" && steps.buildBeforeHosts,
     beforeApply ?? false,
     (current: Run) =>

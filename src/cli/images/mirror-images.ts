@@ -32,7 +32,7 @@ export async function mirrorImages({ stack, log }: Run): Promise<void> {
   const { registry, mirror, archives, builds } = config.images;
   const desired: ImageToPull[] = [
     ...namedImages(await withObjects(config), { ...config.images, builds: Object.keys(builds) }),
-    ...(local || mirror === undefined ? [] : ownParts(config, mirror, log)),
+    ...(local || mirror === undefined ? [] : ownParts(config, log)),
   ];
   if (desired.length === 0) return;
   const problems = await copyToMirror(desired, {
@@ -47,8 +47,9 @@ export async function mirrorImages({ stack, log }: Run): Promise<void> {
 }
 
 /** The images in data/images.yaml, whose path on a mirror is derived from their upstream location. */
-function ownParts(config: Config, mirror: string, log: Run["log"]): ImageToPull[] {
-  const catalog = catalogOfHosts(config, mirror, log);
+export function ownParts(config: Config, log: Run["log"]): ImageToPull[] {
+  const { mirror } = config.images;
+  const catalog = catalogOfHosts(config, log);
   return requiredImages(config)
     .filter((name) => name in catalog && !config.images.unavailable.includes(name))
     .map((name) => {
@@ -58,14 +59,15 @@ function ownParts(config: Config, mirror: string, log: Run["log"]): ImageToPull[
 }
 
 /** The catalog for the stack's version of Kubernetes. Only the kubeadm of another version knows its etcd, CoreDNS and pause. */
-function catalogOfHosts(config: Config, mirror: string, log: Run["log"]): ImageCatalog {
+function catalogOfHosts(config: Config, log: Run["log"]): ImageCatalog {
   const { controlPlane } = config;
-  const { catalog } = config.images;
+  const { catalog, mirror } = config.images;
   if (controlPlane.mode !== "kubeadm" || controlPlane.kubernetesVersion === catalogRelease(catalog)) return catalog;
   const tag = `v${controlPlane.kubernetesVersion}`;
-  log(
-    `${mirror} also needs the etcd, CoreDNS and pause that "kubeadm config images list" of ${tag} prints; quorum does not copy them`,
-  );
+  if (mirror !== undefined)
+    log(
+      `${mirror} also needs the etcd, CoreDNS and pause that "kubeadm config images list" of ${tag} prints; quorum does not copy them`,
+    );
   const ofPods = [...etcdJobImages(controlPlane), ...requiredImages({ ...config, controlPlane: { mode: "existing" } })];
   const ofRelease: readonly string[] = controlPlaneImages.filter((name) => name.startsWith("kube-"));
   const unknown = controlPlaneImages.filter((name) => !ofRelease.includes(name) && !ofPods.includes(name));
