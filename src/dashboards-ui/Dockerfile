@@ -4,7 +4,8 @@ ARG SERVER=docker.io/library/caddy:2.11.4
 
 FROM ${SERVER} AS server
 
-FROM ${BASE} AS build
+# This stage only copies files, so it runs on the builder's own platform, without emulation. The default is for Docker's legacy builder.
+FROM --platform=${BUILDPLATFORM:-linux} ${BASE} AS build
 COPY page /page
 RUN chmod -R u=rwX,go=rX /page
 # The official image lets Caddy open ports below 1024. A pod without that right could not even start the file, so its content is copied alone.

@@ -5,6 +5,7 @@ import { serverName } from "../../oci/credentials.ts";
 import { parseReference, registryUrl } from "../../oci/reference.ts";
 import { Repository } from "../../oci/repository.ts";
 import { parseImage, outsideRegistryProblem } from "../../plan/images/index.ts";
+import { machinePlatform } from "../../roots/platform.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { inTemporaryDirectory, type Workspace } from "../../system/files.ts";
 import { removeLeftovers } from "../../system/lock.ts";
@@ -234,8 +235,13 @@ const buildKitSyntax =
 const hasBuildKitKeys = ({ buildKit, inputs }: ImageJob): boolean =>
   Object.keys(buildKit).length > 0 || inputs.platform?.includes(",") === true;
 
-const needsBuildKit = (job: ImageJob): boolean =>
-  hasBuildKitKeys(job) || buildKitSyntax.test(readFileSync(job.inputs.dockerfile, "utf8"));
+function needsBuildKit(job: ImageJob): boolean {
+  const { dockerfile, platform = machinePlatform } = job.inputs;
+  const text = readFileSync(dockerfile, "utf8");
+  // The legacy builder takes this default as its own platform, but copies nothing between stages of different platforms.
+  const rest = platform === machinePlatform ? text.replaceAll("--platform=${BUILDPLATFORM:-linux}", "") : text;
+  return hasBuildKitKeys(job) || buildKitSyntax.test(rest);
+}
 
 /** Appends whole lines, as a secret may be split between two chunks; undefined ends the text. */
 function lineWriter(file: string, mask: (text: string) => string): (chunk: string | undefined) => void {
