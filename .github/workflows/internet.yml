@@ -58,3 +58,11 @@ jobs:
         run: |
           npx quorum status --context kind-kind
           npx quorum down --context kind-kind --yes
+      - name: Deploy examples/hello
+        run: |
+          cp -r examples/hello ../hello
+          git init ../hello
+          npm run install-in ../hello/deploy
+          cd ../hello/deploy
+          npx --no quorum init
+          npx --no quorum up

@@ -2,23 +2,27 @@ import { spawn } from "node:child_process";
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { connect, createServer, type Server } from "node:net";
 import { dirname, join } from "node:path";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { parse, parseDocument, stringify } from "yaml";
 import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { dockerHost, toolPath } from "../../src/local/tools.ts";
 import { run } from "../../src/system/run.ts";
 import { eventually, kubeconfig, kubectl, succeed } from "../e2e/support/quorum.ts";
 import { projectRoot } from "../../src/system/paths.ts";
+import { findProgram } from "../../src/local/packages.ts";
+import { shellQuote } from "../../src/plan/util/index.ts";
+import { blockWith } from "./support/code-blocks.ts";
 
 /**
- * A laptop: an account without root, with Docker and a kind cluster. The test runs the README's commands for your own
- * app verbatim. The local cluster replaces kind's nodes, behind a fake `kind` command that accepts the real arguments.
+ * A laptop: an account without root, with Docker and a kind cluster. The test runs the README's commands
+ * verbatim, without Go and micromamba. The local cluster replaces kind's nodes, behind a fake `kind` command that accepts the real arguments.
  * Docker Hub is not available: Docker has node:24 already, and the stack's file sets the mirror on this machine.
  */
 const account = "quorum-newcomer";
 const home = `/home/${account}`;
 const clone = join(home, "quorum");
 const stack = "shop";
+const bases = ["node:24", "node:24-slim"];
 let docker: Server;
 let host: string | undefined;
 
@@ -49,8 +53,17 @@ function type(line: string) {
     // A checkout builds its page of dashboards from npm's registry, which may be behind a proxy.
     `NODE_EXTRA_CA_CERTS=${process.env["NODE_EXTRA_CA_CERTS"] ?? ""}`,
   ];
+  // quorum also looks for programs outside the PATH. The mounts end with the command.
+  const hidden = ["go", "micromamba", "mamba", "conda"].flatMap((name) => findProgram(name) ?? []);
+  const hide = [...hidden.map((path) => `mount --bind /dev/null ${shellQuote(path)}`), 'exec setpriv "$@"'].join(
+    " && ",
+  );
   // In its own process group, which Ctrl-C on a terminal would end.
-  const child = spawn("setpriv", [...who, "env", "--chdir", clone, ...env, "bash", "-c", line], { detached: true });
+  const child = spawn(
+    "unshare",
+    ["--mount", "sh", "-c", hide, "sh", ...who, "env", "--chdir", clone, ...env, "bash", "-c", line],
+    { detached: true },
+  );
   let output = "";
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (text: Buffer) => (output += text.toString()));
   const ended = new Promise<number | null>((resolve) => child.on("close", resolve));
@@ -116,17 +129,13 @@ beforeAll(async () => {
   const node = `localhost:5000/library/node:${tags.find((tag) => /^\d/.test(tag)) ?? ""}`;
   const env = host === undefined ? {} : { DOCKER_HOST: host };
   await run("docker", ["pull", "--quiet", node], { env });
-  await run("docker", ["tag", node, "node:24"], { env });
+  for (const base of bases) await run("docker", ["tag", node, base], { env });
 }, 600_000);
 
 afterAll(async () => {
-  try {
-    await typed(`npx quorum down --stack ${stack}`);
-  } finally {
-    docker.close();
-    await run("docker", ["rmi", "node:24"], { env: host === undefined ? {} : { DOCKER_HOST: host } });
-    await run("userdel", ["--remove", account]);
-  }
+  docker.close();
+  await run("userdel", ["--remove", account]);
+  await run("docker", ["rmi", ...bases], { env: host === undefined ? {} : { DOCKER_HOST: host } });
   // The fake `kind` has replaced the dashboards' image in the registry, and later tests expect stack dev to have no pending change.
   await succeed(["up"]);
 }, 600_000);
@@ -140,6 +149,7 @@ it("an account without root gets its own app running with only the README's comm
     "dev",
   ]);
   await typed(create);
+  onTestFinished(async () => void (await typed(`npx quorum down --stack ${stack}`)));
   const file = join(clone, `Pulumi.${stack}.yaml`);
   const written = parseDocument(readFileSync(file, "utf8"));
   written.setIn(["config", "quorum:images", "mirror"], "localhost:5000");
@@ -161,3 +171,26 @@ it("an account without root gets its own app running with only the README's comm
   await watching.ended;
   expect(watching.said()).not.toMatch(/^quorum: /m);
 }, 1_800_000);
+
+it("the README deploys examples/hello from a path with a space, and with a linked TMPDIR as on macOS", async () => {
+  const apps = join(home, "my apps");
+  const inReadme = (part: string): string => blockWith("README.md", part, ["sh"]);
+  const typeIn = (directory: string, lines: string): Promise<string> =>
+    typed(`set -e; export TMPDIR=~/tmp PATH=~/bin:/usr/bin:/bin; cd '${join(apps, directory)}'\n${lines}`);
+  await typed(`mkdir -p ~/private/tmp && ln -s private/tmp ~/tmp && git clone --quiet . '${apps}/quorum'`);
+  await typeIn("quorum", "! go version && ! micromamba --version && test $UID != 0");
+  await typeIn("quorum", inReadme("install-in"));
+
+  const [init = "", up = ""] = inReadme("npx quorum init ").split("\n");
+  await typeIn("hello/deploy", init);
+  const file = join(apps, "hello/deploy/Pulumi.dev.yaml");
+  const written = parseDocument(readFileSync(file, "utf8"));
+  written.setIn(["config", "quorum:images", "mirror"], "localhost:5000");
+  written.setIn(["config", "quorum:storage", "retain"], false);
+  writeFileSync(file, written.toString());
+  onTestFinished(async () => void (await typeIn("hello/deploy", "npx quorum down --yes")));
+  expect(await typeIn("hello/deploy", up)).toContain("release 1 is deployed");
+  expect(await kubectl(["get", "--raw", "/api/v1/namespaces/hello-dev/services/hello:8080/proxy/"])).toContain(
+    "Hello, world!",
+  );
+});
