@@ -19,3 +19,12 @@ export function keepingJobs(values: Readonly<Record<string, unknown>>): Record<s
 export function keepsJobs(values: Readonly<Record<string, string>>): boolean {
   return values[keepsJobsKey] === "true";
 }
+
+const precedesKey = "quorum-run:precedesRelease";
+
+/** Notes that the checkout is older than the release that runs, but not than the restored one, which so needs nothing that it lacks. */
+export const precedingCheckout: Readonly<Record<string, string>> = { [precedesKey]: "true" };
+
+export function isPrecedingCheckout(values: Readonly<Record<string, string>>): boolean {
+  return values[precedesKey] === "true";
+}

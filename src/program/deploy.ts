@@ -31,6 +31,7 @@ import { isPulumiEngine, Supervisor } from "./supervisor.ts";
 import { createTraffic } from "./traffic.ts";
 import { objectTransformations } from "./transformations.ts";
 import { logWarnings } from "./warnings.ts";
+import { markUserComponents } from "./user-components.ts";
 
 /** These read the cluster, and can stop the program before any object changes. */
 const preflightChecks = [
@@ -82,6 +83,7 @@ async function declareStack(options: DeployOptions, supervisor: Supervisor | und
     pulumi.runtime.registerStackTransformation(transformation);
   if (supervisor !== undefined) pulumi.runtime.registerStackTransformation(supervisor.transform);
   const platform = await createObjects({ ...context, config: withProgramValues(context.config, values) });
+  pulumi.runtime.registerStackTransformation(markUserComponents);
   await extend?.({ provider: context.provider, namespace: platform.nameOf("apps") });
   if (!isPartial(pulumi.runtime.allConfig())) await patches.check();
   // Not awaited, as the objects may depend on resources that the user's program declares later.

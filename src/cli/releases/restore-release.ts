@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { asRollback } from "../../config/rollback-run.ts";
+import { asRollback, precedingCheckout } from "../../config/rollback-run.ts";
 import type { Config } from "../../config/parse.ts";
 import type { Stack } from "../../engine/stack-file/load-stack.ts";
 import { pageImage } from "../../plan/catalog/index.ts";
@@ -47,7 +47,10 @@ export async function restoreRelease(run: Run, number: number | undefined): Prom
   ) as Record<string, string>;
   const restore = (sections: Sections) => restoreSections(current(sections), wholeConfig(target), running);
   refuseOlderClaims(target, restore(stack.sections()), running);
-  const restored = stack.with({ rewrite: (sections) => asRollback(withDigests(restore(sections), digests)) });
+  const note = isOlder && !(await isOlderThan(target)) ? precedingCheckout : {};
+  const restored = stack.with({
+    rewrite: (sections) => asRollback({ ...withDigests(restore(sections), digests), ...note }),
+  });
   await refuseMissingImages(validateRestored(restored, target, "available"), restored, target);
 
   const summary = restoreSections(withoutSecrets(current(stack.sections())), target.config, running);

@@ -39,6 +39,8 @@ export interface RunningApp {
 interface Live {
   readonly kubectl: Kubectl;
   readonly workloads: readonly KubeObject[];
+  /** The names of the services and jobs of all releases. Any other workload may be the user's own, and stay. */
+  readonly released: readonly string[];
   readonly digests: ReturnType<typeof digestsIn>;
 }
 
@@ -62,7 +64,10 @@ export async function readRunningApp(run: Run): Promise<RunningApp> {
     readDelivery(kubectl, stack.name, config.namespaces.apps),
   ]);
   const workloads = labelled.filter(({ metadata }) => isOurs(metadata.labels, plainHome(stack.name, config.owner)));
-  const live = { kubectl, workloads, digests: digestsIn(workloads, imageLocation(config)) };
+  const released = releases.flatMap(({ config: sections }) =>
+    Object.keys({ ...mapOf(sections["quorum:services"]), ...mapOf(sections["quorum:jobs"]) }),
+  );
+  const live = { kubectl, workloads, released, digests: digestsIn(workloads, imageLocation(config)) };
   const file = basename(stack.options.source.file);
   if (tool !== undefined) {
     log(`${toolTitles[tool]} delivers the app, so only the hosts change`);
@@ -161,23 +166,27 @@ function refuseBuilds({ images }: Config): void {
 }
 
 /** The app's workloads that a run would create, delete, or give another pod template. */
-async function changedWorkloads(run: Run, { kubectl, workloads }: Live): Promise<string[]> {
+async function changedWorkloads(run: Run, { kubectl, workloads, released }: Live): Promise<string[]> {
   const config = run.stack.config();
   const namespaces = new Set([config.namespaces.apps, ...serviceNamespaces(config).values()]);
   const isApp = ({ kind, metadata: { namespace = "", labels = {} } }: KubeObject) =>
     namespaces.has(namespace) && (servingKinds.has(kind) || (kind === "CronJob" && jobLabel in labels));
   const rendered = await renderObjects({ ...(await openSession(run, "available")), log: () => undefined });
-  const desired = rendered.map(({ object }) => object).filter(isApp);
-  const [before, after] = [new LiveObjects(workloads), new LiveObjects(desired)];
+  const desired = rendered.flatMap(({ object, byUser }) => (byUser ? [] : object)).filter(isApp);
+  const [before, after] = [new LiveObjects(workloads), new LiveObjects(rendered.map(({ object }) => object))];
   const compared = desired.filter((object) => before.find(identityOf(object)) !== undefined && !hasUnknown(object));
   // The API server adds its defaults. If it refuses a change, the objects are compared without them, and so differ.
   const outcomes = await kubectl.apply(compared, { dryRun: true }).catch((error: unknown) => {
     if (error instanceof KubectlError) return compared;
     throw error;
   });
+  const isReleased = ({ metadata: { labels = {} } }: KubeObject): boolean =>
+    released.length === 0 || released.includes(labels[jobLabel] ?? labels["app"] ?? "");
   const changed = [
     ...desired.filter((object) => before.find(identityOf(object)) === undefined),
-    ...workloads.filter((object) => isApp(object) && after.find(identityOf(object)) === undefined),
+    ...workloads.filter(
+      (object) => isApp(object) && isReleased(object) && after.find(identityOf(object)) === undefined,
+    ),
     ...outcomes.filter(
       (object) => !isDeepStrictEqual(podsOf(object), podsOf(before.find(identityOf(object)) ?? object)),
     ),

@@ -5,7 +5,7 @@ import { findHome } from "../inventory/find-home.ts";
 import type { StackHome } from "../inventory/stack-home.ts";
 import { entriesOf, inventoryIdentity, readInventory, unionOf, type InventoryEntry } from "../inventory/inventory.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
-import { lossesOfRemoval } from "../inventory/data-loss.ts";
+import { lossesOfRemoval, userLosses, warnOfLosses } from "../inventory/data-loss.ts";
 import { deletedOf, planRemovals, type Removal } from "../inventory/removals.ts";
 import { Lease } from "../inventory/lease.ts";
 import { removeSystemNamespace } from "../inventory/system-namespace.ts";
@@ -32,10 +32,9 @@ export async function down(session: Session): Promise<void> {
     log("nothing to delete: the cluster has no object of this stack");
     return;
   }
-  if (session.confirm !== undefined) {
-    const removed = deletedOf(removals);
-    await session.confirm(await lossesOfRemoval(kubectl, removed));
-  }
+  const removed = deletedOf(removals);
+  if (session.confirm === undefined) warnOfLosses("down", userLosses(removed), log);
+  else await session.confirm(await lossesOfRemoval(kubectl, removed));
   const claims = await removeObjects(session, kubectl, home, removals);
   const kept = removals.filter(({ keptBecause }) => keptBecause !== undefined).map(({ entry }) => entry);
   const hosts = evaluation.resources.some(isControlPlaneStep) ? "; hosts keep their control plane" : "";

@@ -10,7 +10,7 @@ import type { StackHome } from "../inventory/stack-home.ts";
 import { type Inventory, inventoryIdentity, sameInventory, unionOf } from "../inventory/inventory.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
 import { Lease } from "../inventory/lease.ts";
-import { findLosses } from "../inventory/data-loss.ts";
+import { findLosses, userLosses, warnOfLosses } from "../inventory/data-loss.ts";
 import { showOutput } from "../runtime/monitor.ts";
 import { OneOffJobs, rememberEnded } from "../planner/one-off.ts";
 import { noteRead } from "./read-ahead.ts";
@@ -21,6 +21,7 @@ import { servingKinds } from "../kubernetes/live-fields.ts";
 import { pendingOf } from "../rollout/wait.ts";
 import { paintChange } from "../../system/terminal.ts";
 import { pushImages } from "./push-images.ts";
+import { deletedOf } from "../inventory/removals.ts";
 
 /** The result of deploying a stack. */
 export interface UpResult {
@@ -72,7 +73,8 @@ async function applyObjects(
   // The outputs describe the whole stack, and only the selected part matches the program.
   const outputs = targets.length > 0 && plan.inventory !== undefined ? plan.inventory.outputs : created;
   for (const line of changeLines(plan)) log(paintChange(line));
-  if (confirm !== undefined) await confirm(await findLosses(kubectl, plan));
+  if (confirm === undefined) warnOfLosses("up", userLosses(deletedOf(plan.removals)), log);
+  else await confirm(await findLosses(kubectl, plan));
   const afterWave = await pushImages(session, kubectl, evaluation, plan);
   await session.onRollout?.(rolloutOf(evaluation, plan.changes));
   await deleteUnstarted(session, kubectl, earlier, plan);

@@ -50,7 +50,8 @@ export class HostStepProvider {
     this.#settings = settings;
   }
 
-  async make(resource: Registration): Promise<Outcome> {
+  /** @param isKept whether the step must not run, and has the output of its last run */
+  async make(resource: Registration, isKept = false): Promise<Outcome> {
     refuseInputs(resource);
     if (hasUnknown(resource.inputs)) return this.#pendingOutcome(resource, hostOf(resource), undefined);
     const address = readAddress(resource);
@@ -61,7 +62,8 @@ export class HostStepProvider {
     this.#names.add(key);
     const stamps = await this.#readStamps(address);
     const stamp = stamps?.get(script.name);
-    if (stamp?.hash === script.hash) return this.#outcome(resource, address.host, "same", stamp.stdout);
+    if (isKept || stamp?.hash === script.hash)
+      return this.#outcome(resource, address.host, "same", stamp?.stdout ?? "");
     if (this.#settings.purpose !== "up") return this.#pendingOutcome(resource, address.host, stamp);
     const stdout = await this.#run(resource, address, script);
     return this.#outcome(resource, address.host, stamp === undefined ? "new" : "changed", stdout);

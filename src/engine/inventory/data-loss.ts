@@ -16,6 +16,7 @@ import {
 import { getPermitted } from "../kubernetes/read-objects.ts";
 import { leavesReplicas } from "./scale.ts";
 import { deletedOf } from "./removals.ts";
+import type { InventoryEntry } from "./inventory.ts";
 
 /** An object that `up` deletes or shrinks, with the data that are lost: they are neither in the program nor in the state. */
 export interface DataLoss {
@@ -51,9 +52,11 @@ export interface Resizing {
   readonly live: KubeObject | undefined;
 }
 
+type RemovedEntry = ObjectIdentity & Pick<InventoryEntry, "byUser">;
+
 /** An object that the program no longer has. */
 interface RemovedObject {
-  readonly entry: ObjectIdentity;
+  readonly entry: RemovedEntry;
   /** Why it is kept anyway. */
   readonly keptBecause: string | undefined;
 }
@@ -80,15 +83,31 @@ export async function findLosses(
     kubectl,
     contents.flatMap(({ claims = [] }) => claims),
   );
-  return contents.flatMap(({ object, claims = [], others = [] }) => {
+  const losses = contents.flatMap(({ object, claims = [], others = [] }) => {
     const emptied = claims.filter((claim) => isBound(claim) && !retained.has(volumeOf(claim)));
     const lost = [...emptied.map((claim) => (claim === object ? contentOf(claim) : named(claim))), ...others];
     return lost.length === 0 ? [] : [{ object: identityOf(object), lost }];
   });
+  const listed = new Set(losses.map(({ object }) => keyOf(object)));
+  return [...losses, ...userLosses(removed.filter((entry) => !listed.has(keyOf(entry))))];
+}
+
+/** quorum cannot know what a resource of the user's own code holds, so each one counts as a loss. */
+export const userResource = "your own resource";
+
+export function userLosses(removed: readonly RemovedEntry[]): DataLoss[] {
+  return removed.flatMap(({ byUser, apiVersion, kind, name, namespace }) =>
+    byUser ? { object: { apiVersion, kind, name, namespace }, lost: [userResource] } : [],
+  );
+}
+
+/** Lists losses where no one is asked about them. */
+export function warnOfLosses(command: "up" | "down", losses: readonly DataLoss[], log: (line: string) => void): void {
+  if (losses.length > 0) log([`warning: permanently lost with ${command}:`, ...lossLines(losses)].join("\n"));
 }
 
 /** The data that deleting these objects would permanently delete, including the claims that go with a StatefulSet. */
-export async function lossesOfRemoval(kubectl: Kubectl, removed: readonly ObjectIdentity[]): Promise<DataLoss[]> {
+export async function lossesOfRemoval(kubectl: Kubectl, removed: readonly RemovedEntry[]): Promise<DataLoss[]> {
   const removals = removed.map((entry) => ({ entry, keptBecause: undefined }));
   return findLosses(kubectl, { changes: await deletedStatefulSets(kubectl, removed), removals });
 }
@@ -110,7 +129,7 @@ async function deletedStatefulSets(kubectl: Kubectl, removed: readonly ObjectIde
 
 /** One line for each object, with its contents. */
 export function lossLines(losses: readonly DataLoss[]): string[] {
-  return losses.map(({ object, lost }) => `  ${describe(object)}: ${lost.join(", ")}`);
+  return losses.map(({ object, lost }) => `  ${describe(object).trim()}: ${lost.join(", ")}`);
 }
 
 function mayHold(entry: ObjectIdentity): boolean {

@@ -14,6 +14,8 @@ export interface InventoryEntry extends ObjectIdentity {
   readonly keep?: "protected" | "retained" | undefined;
   /** Set for a Job that has succeeded and has a TTL: it need not run again after its deletion. */
   readonly ended?: boolean | undefined;
+  /** Set for an object that the user's own code has declared. Readers that do not know this field ignore it. */
+  readonly byUser?: boolean | undefined;
 }
 
 export interface Inventory {
@@ -56,7 +58,12 @@ export function entriesOf(waves: readonly Wave[]): InventoryEntry[] {
   return waves.flatMap((wave, index) =>
     wave.objects.map((desired) => {
       const keep = desired.protect ? "protected" : desired.retain ? "retained" : undefined;
-      return { ...identityOf(desired.object), wave: index, ...(keep === undefined ? {} : { keep }) };
+      return {
+        ...identityOf(desired.object),
+        wave: index,
+        ...(keep === undefined ? {} : { keep }),
+        ...(desired.byUser && { byUser: true }),
+      };
     }),
   );
 }

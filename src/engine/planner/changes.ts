@@ -52,7 +52,7 @@ export interface ChangePlan {
   readonly waves: readonly Wave[];
   readonly changes: readonly ObjectChange[];
   readonly removals: readonly Removal[];
-  /** With `--target`: inventory entries that are kept, regardless of the selected objects. */
+  /** Inventory entries that are kept although their objects are not selected, as with `--target`. */
   readonly remembered: readonly InventoryEntry[];
   /** The stack's inventory in the cluster; undefined if there is none. */
   readonly inventory: Inventory | undefined;
@@ -81,18 +81,21 @@ export interface PulumiStack {
  * @param same objects that are known to be unchanged. @default every object is compared with the cluster
  * @param allowsEmpty whether a workload may start without the data that it has now
  * @param pulumi @default the direct engine writes the objects
+ * @param keepsUserObjects whether the objects of the user's own code are neither written nor deleted
  * @throws with the objects that the API server rejects, or the changes of volumes that are refused
  */
 export async function planChanges(
   kubectl: Kubectl,
   home: StackHome,
-  program: readonly Wave[],
+  declared: readonly Wave[],
   targets: readonly Target[] = [],
   same?: UnchangedCache,
   allowsEmpty = false,
   rules?: DataRules,
   pulumi?: PulumiStack,
+  keepsUserObjects = false,
 ): Promise<ChangePlan> {
+  const program = keepsUserObjects ? declared.map(withoutUserObjects) : declared;
   const inProgram = program.flatMap((wave) => wave.objects);
   const inventoryAt = inventoryIdentity(home.name);
   const found = await kubectl.get([
@@ -126,7 +129,8 @@ export async function planChanges(
     .map((desired) => candidateOf(desired, live.find(identityOf(desired.object))));
   const isGone = (candidate: Candidate) => candidate.live === undefined && finished.has(candidate.desired.key);
   const candidates = all.filter((candidate) => !isGone(candidate));
-  const remaining = withoutThose(known.filter(isServing), entriesOf(program));
+  const untouched = keepsUserObjects ? userEntries(known, declared) : [];
+  const remaining = withoutThose(known.filter(isServing), [...entriesOf(program), ...untouched]);
   const existing = [...found, ...(remaining.length === 0 ? [] : await kubectl.get(remaining))];
   const before = existing.filter((item) => !leaving.includes(item) && isOurs(item.metadata.labels, home));
   // Before the dry run, whose errors for the same changes name no fix.
@@ -147,7 +151,11 @@ export async function planChanges(
   if (pulumi === undefined ? refusals.length > 0 : refusals.some(({ isImmutable }) => !isImmutable))
     throw refusalError(refusals);
   await pulumi?.allowReplacements(refusals);
-  const removals = await planRemovals(kubectl, home, known, [...entriesOf(program), ...(chosen?.others ?? [])]);
+  const removals = await planRemovals(kubectl, home, known, [
+    ...entriesOf(program),
+    ...untouched,
+    ...(chosen?.others ?? []),
+  ]);
   const changes = all.map((candidate): ObjectChange => {
     const { desired, object } = candidate;
     if (isGone(candidate)) return { desired, action: "same", fields: [], live: undefined, object, ended: true };
@@ -164,10 +172,20 @@ export async function planChanges(
       ),
     );
   const deleted = deletedOf(removals);
-  const remembered = chosen === undefined ? [] : withoutThose(known, deleted);
+  const remembered = chosen === undefined ? untouched : withoutThose(known, deleted);
   const desired = new Set([...all.map(({ desired }) => desired.key), keyOf(inventoryAt)]);
   const awaited = leaving.map(identityOf).filter((identity) => desired.has(keyOf(identity)));
   return { waves, changes, removals, remembered, inventory, leaving: awaited, replaced, adopted };
+}
+
+function withoutUserObjects({ objects, gates }: Wave): Wave {
+  return { objects: objects.filter(({ byUser }) => !byUser), gates: gates.filter(({ byUser }) => !byUser) };
+}
+
+/** The entries of the user's objects. The program decides for those that it has, as an older inventory does not mark them. */
+function userEntries(known: readonly InventoryEntry[], program: readonly Wave[]): InventoryEntry[] {
+  const declared = new Map(entriesOf(program).map((entry) => [keyOf(entry), entry]));
+  return known.filter((entry) => (declared.get(keyOf(entry)) ?? entry).byUser);
 }
 
 /** Not even a hash of a secret is stored: a human-chosen value could be guessed from it. */

@@ -7,6 +7,7 @@ import type { Wave } from "../runtime/waves.ts";
 import { type ChangePlan, type ObjectChange, planChanges, type PulumiStack } from "./changes.ts";
 import { findReruns } from "./failed-jobs.ts";
 import { defaultsOfValues } from "../../config/schema/editions.ts";
+import { isRollback } from "../../config/rollback-run.ts";
 
 /** Plans the changes of a session's objects, including the fields that kubectl added to them and the failed jobs that run again. Changes nothing. */
 export async function planStack(
@@ -25,6 +26,7 @@ export async function planStack(
     session.allowsEmpty,
     dataRulesOf(session.config.values),
     pulumi,
+    isRollback(session.config.values),
   );
   const found = await findKubectlFields(kubectl, plan.changes);
   const areRemoved = defaultsOfValues(session.config.values).removesKubectlFields;

@@ -8,17 +8,19 @@ import { parseState } from "./pulumi-state.ts";
  * as a resource that seems removed may have an alias, or be created by a provider.
  *
  * @param stack the stack's name in its backend
+ * @param flags the targets of the run
  */
 export async function refuseProtectedRemovals(
   onStack: OnStack,
   stack: string,
   exported: string,
   { resources }: CheckedStack,
+  flags: readonly string[],
 ): Promise<void> {
   const declared = new Set(resources.map(({ urn }) => urn));
   const missing = parseState(exported).resources.filter(({ urn, protect }) => protect === true && !declared.has(urn));
   if (missing.length === 0) return;
-  const { stdout, stderr } = await onStack(["preview"]);
+  const { stdout, stderr } = await onStack(["preview", ...flags]);
   const removed = missing.filter(({ urn }) => (stdout + stderr).includes(`"${urn}" cannot be deleted`));
   if (removed.length === 0) return;
   const effect = removed.every(({ retainOnDelete }) => retainOnDelete === true)

@@ -39,6 +39,9 @@ import { excludedFlags, mislabelledJobs, staleObjects, stateEntries } from "./st
 import { reportChecks, rolloutOf, supervise } from "./supervise.ts";
 import { usesClusterRegistry } from "../../plan/images/index.ts";
 import { deleteKeptLines } from "../inventory/delete-kept.ts";
+import { isRollback } from "../../config/rollback-run.ts";
+import { sparingFlags } from "./spare-user-resources.ts";
+import { confirmLosses, lossesOfDown, lossesOfUp } from "./user-losses.ts";
 
 /** The Pulumi CLI on a stack that exists. */
 export interface Pulumi {
@@ -160,7 +163,11 @@ async function upWith(
   const mayBeDown = settings.existingCluster === undefined;
   await using checked = await checkStack(session, { access, state: exported, isUp: true, mayBeDown });
   const { cluster } = checked;
-  const flags = targetFlags(targets, checked.objects);
+  const { resources } = parseState(exported);
+  const isSparing = isRollback(session.config.values) && targets.length === 0 && !state.isEmpty;
+  const flags = isSparing
+    ? await sparingFlags(onStack, session, resources, checked.resources)
+    : targetFlags(targets, checked.objects);
   const takesOver = cluster?.inventory !== undefined;
   if (takesOver && targets.length > 0)
     throw new Error(
@@ -168,9 +175,10 @@ async function upWith(
     );
   const isStale = state.isStale || (takesOver && !state.isEmpty);
   if (targets.length === 0 && !isStale)
-    await refuseProtectedRemovals(onStack, settings.fullName ?? settings.stack.stack, exported, checked);
-  if (cluster !== undefined && settings.confirm !== undefined)
-    await settings.confirm(await findLosses(cluster.kubectl, cluster.plan));
+    await refuseProtectedRemovals(onStack, settings.fullName ?? settings.stack.stack, exported, checked, flags);
+  await confirmLosses("up", settings, isSparing ? [] : await lossesOfUp(onStack, resources, flags), async () =>
+    cluster === undefined ? [] : findLosses(cluster.kubectl, cluster.plan),
+  );
   reportReruns(settings, checked);
   await mirrorImages?.();
   if (targets.length === 0) await beforeHostSteps?.();
@@ -189,7 +197,7 @@ async function upWith(
   if (cluster !== undefined)
     for (const { failed, desired } of cluster.plan.reruns ?? []) {
       await deleteFailed(cluster.kubectl, failed, session.timeoutSeconds);
-      if (!isStale && parseState(exported).resources.some(({ urn }) => urn === desired.urn)) stale.push(desired.urn);
+      if (!isStale && resources.some(({ urn }) => urn === desired.urn)) stale.push(desired.urn);
     }
   if (stale.length > 0)
     expectSuccess(
@@ -243,15 +251,18 @@ const withAccess = (exported: string, { writtenAccess }: PulumiSettings): object
 
 /** @returns the lines that say how to delete what is kept */
 async function prepareDestroy(onStack: OnStack, settings: PulumiSettings): Promise<string[]> {
-  const { confirm, writtenAccess } = settings;
+  const { writtenAccess } = settings;
   const exported = await exportState(onStack, "--show-secrets");
   const state = readPulumiState(exported);
   // Without a record, an edited context must not send the deletion to another cluster.
   const isSame = writtenAccess === undefined || writtenAccess.isRecorded || writtenAccess.context === state.context;
   const access = isSame ? accessOf(state, settings) : { kubeconfig: state.kubeconfig, context: state.context };
   const removed = stateEntries(exported).filter(({ keep }) => keep === undefined);
-  if (confirm !== undefined && access !== undefined && removed.length > 0)
-    await confirm(await lossesOfRemoval(await openCluster(await settings.session(), access), removed));
+  await confirmLosses("down", settings, lossesOfDown(parseState(exported).resources), async () =>
+    access === undefined || removed.length === 0
+      ? []
+      : lossesOfRemoval(await openCluster(await settings.session(), access), removed),
+  );
   const updated = isSame ? withAccess(exported, settings) : undefined;
   if (updated !== undefined) await importState(onStack, updated, settings);
   const kept = stateEntries(exported).filter(({ keep }) => keep !== undefined);

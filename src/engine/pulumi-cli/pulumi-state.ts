@@ -9,6 +9,12 @@ export interface StateResource {
   readonly type: string;
   readonly id?: string;
   readonly parent?: string;
+  /** `<urn>::<id>` of its provider. */
+  readonly provider?: string;
+  /** False for a component. */
+  readonly custom?: boolean;
+  /** Whether the program only reads it. */
+  readonly external?: boolean;
   readonly inputs?: Readonly<Record<string, unknown>>;
   readonly outputs?: Readonly<Record<string, unknown>>;
   readonly retainOnDelete?: boolean;
@@ -215,7 +221,7 @@ export function withoutObjects(exported: string): object | undefined {
 }
 
 /** The last part of a URN. */
-const nameOf = (urn: string) => urn.slice(urn.lastIndexOf("::") + 2);
+export const nameOf = (urn: string) => urn.slice(urn.lastIndexOf("::") + 2);
 
 /** With --show-secrets, a secret is an envelope around its value as JSON. */
 function plain(value: unknown): unknown {

@@ -6,17 +6,20 @@ import { unknown } from "../runtime/registration.ts";
 import type { Evaluation } from "../session/session.ts";
 import type { CheckedStack } from "./check-stack.ts";
 import { parseState, type StateResource } from "./pulumi-state.ts";
+import { userResources } from "../runtime/user-resources.ts";
 
 /** The objects of a Pulumi state as an inventory, without those that the program has but the planner skips. */
 export function stateEntries(exported: string, program?: Pick<Evaluation, "resources" | "objects">): InventoryEntry[] {
   const skipped = new Set(program?.resources.map(({ urn }) => urn));
   for (const { urn } of program?.objects ?? []) skipped.delete(urn);
-  return parseState(exported).resources.flatMap((resource) => {
+  const { resources } = parseState(exported);
+  const byUser = userResources(resources);
+  return resources.flatMap((resource) => {
     const identity = skipped.has(resource.urn) ? undefined : identityIn(resource);
     if (identity === undefined) return [];
     const keep = resource.protect === true ? "protected" : resource.retainOnDelete === true ? "retained" : undefined;
     // Pulumi has waited for each Job in its state, which its TTL may have deleted since.
-    return { ...identity, wave: 0, keep, ended: identity.kind === "Job" };
+    return { ...identity, wave: 0, keep, ended: identity.kind === "Job", byUser: byUser.has(resource.urn) };
   });
 }
 
@@ -63,7 +66,7 @@ export function excludedFlags(exported: string, { resources, cluster }: CheckedS
   return urns.flatMap(({ urn }) => ["--exclude", urn]);
 }
 
-function identityIn({ type, id = "", inputs = {} }: StateResource): ObjectIdentity | undefined {
+export function identityIn({ type, id = "", inputs = {} }: StateResource): ObjectIdentity | undefined {
   const { apiVersion, kind } = inputs;
   if (!type.startsWith("kubernetes:") || typeof apiVersion !== "string" || typeof kind !== "string") return undefined;
   const [name = "", namespace] = id.split("/").reverse();

@@ -1,7 +1,7 @@
 import type { Rollout } from "../engine.ts";
 import { handToPulumi, isApplied, replaceAll } from "../inventory/adopt.ts";
 import { stopReplaced } from "../inventory/data-guards.ts";
-import { findLosses, lossLines } from "../inventory/data-loss.ts";
+import { findLosses, warnOfLosses } from "../inventory/data-loss.ts";
 import { readInventory } from "../inventory/inventory.ts";
 import { withoutKubectlFields } from "../inventory/kubectl-fields.ts";
 import type { Kubectl, KubectlTarget } from "../kubernetes/kubectl.ts";
@@ -22,8 +22,7 @@ import { diagnoseDuring } from "./pulumi-diagnosis.ts";
 export async function reportChecks({ log }: Session, { cluster }: CheckedStack): Promise<void> {
   if (cluster === undefined) return;
   for (const line of kubectlFieldsLines(cluster.plan)) log(line);
-  const losses = await findLosses(cluster.kubectl, cluster.plan);
-  if (losses.length > 0) log(["warning: permanently lost with up:", ...lossLines(losses)].join("\n"));
+  warnOfLosses("up", await findLosses(cluster.kubectl, cluster.plan), log);
 }
 
 /** The end of a run of Pulumi's engine. */

@@ -13,6 +13,7 @@ import {
   type KubeObject,
 } from "./objects.ts";
 import { type Registration, unknown } from "./registration.ts";
+import { userResources } from "./user-resources.ts";
 
 /**
  * The Kubernetes objects among a program's resources.
@@ -20,10 +21,11 @@ import { type Registration, unknown } from "./registration.ts";
  * @param skip receives those that only the Pulumi CLI can create, such as objects with a generated name
  * @throws with all duplicate objects, and without `skip` with all objects that have no name or could never be deleted
  */
-export function collectObjects(resources: Iterable<Registration>, stack: string, skip?: Skip): DesiredObject[] {
+export function collectObjects(resources: readonly Registration[], stack: string, skip?: Skip): DesiredObject[] {
   const problems: string[] = [];
   const seen = new Map<string, string>();
   const objects: DesiredObject[] = [];
+  const byUser = userResources(resources);
   for (const resource of resources) {
     if (!isKubernetesObject(resource)) continue;
     const problem = problemOf(resource, stack);
@@ -47,6 +49,7 @@ export function collectObjects(resources: Iterable<Registration>, stack: string,
       dependencies: resource.dependencies,
       protect: resource.protect,
       retain: resource.retainOnDelete,
+      ...(byUser.has(resource.urn) && { byUser: true }),
       ignoreChanges: resource.ignoreChanges,
       secretPaths: resource.secretPaths,
     });

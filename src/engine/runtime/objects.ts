@@ -40,6 +40,8 @@ export interface DesiredObject {
   readonly dependencies: readonly string[];
   readonly protect: boolean;
   readonly retain: boolean;
+  /** Whether the user's own code has declared it, and not the stack file. @default false */
+  readonly byUser?: boolean;
   readonly ignoreChanges: readonly string[];
   readonly secretPaths: readonly (readonly string[])[];
 }

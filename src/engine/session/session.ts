@@ -28,6 +28,7 @@ import { Ssh } from "../hosts/ssh.ts";
 import { planWaves, type Wave } from "../runtime/waves.ts";
 import type { Rollout } from "../engine.ts";
 import type { OffNodes } from "../kubernetes/off-nodes.ts";
+import { isRollback } from "../../config/rollback-run.ts";
 
 /** Binaries on this machine, looked up on first use. */
 export interface Tools {
@@ -119,7 +120,7 @@ export async function evaluate(session: Session, purpose: "up" | "preview" | "do
     hostStep: async (resource) =>
       session.offNodes !== undefined && isControlPlaneStep(resource)
         ? steps.skip(resource, kubeconfigFile(workspace, config.stack))
-        : steps.make(resource),
+        : steps.make(resource, isRollback(config.values) && !isControlPlaneStep(resource)),
   };
   const { resources, outputs } = await evaluateWith(
     // A stack that is being deleted needs no advice.

@@ -58,7 +58,8 @@ const run = (preview: boolean, recorded?: ClusterRecordFile) =>
       storage: { className: "standard" },
     },
   });
-const inputsOf = ({ resources }: Awaited<ReturnType<typeof run>>) => resources.map(({ urn, inputs }) => [urn, inputs]);
+const inputsOf = ({ resources }: Awaited<ReturnType<typeof run>>) =>
+  Object.fromEntries(resources.map(({ urn, inputs }) => [urn, inputs]));
 
 it("is written by the first up, and used for every later plan", async () => {
   vi.spyOn(console, "log").mockReturnValue();

@@ -1,0 +1,63 @@
+import { type DataLoss, userResource, warnOfLosses } from "../inventory/data-loss.ts";
+import { keyOf } from "../runtime/objects.ts";
+import { userResources } from "../runtime/user-resources.ts";
+import type { OnStack, PulumiSettings } from "./pulumi-stack.ts";
+import { nameOf, type StateResource } from "./pulumi-state.ts";
+import { identityIn } from "./state-objects.ts";
+import { previewSteps } from "./preview-steps.ts";
+
+/** The user's resources whose removal from the state deletes something. */
+function deletable(state: readonly StateResource[]): StateResource[] {
+  const byUser = userResources(state);
+  return state.filter(
+    ({ urn, type, custom, external, retainOnDelete, protect }) =>
+      byUser.has(urn) && custom === true && !type.startsWith("pulumi:") && !external && !retainOnDelete && !protect,
+  );
+}
+
+function lossOf(resource: StateResource, remark = ""): DataLoss {
+  const object = identityIn(resource) ?? { apiVersion: "", kind: resource.type, name: nameOf(resource.urn) };
+  return { object, lost: [userResource + remark] };
+}
+
+/** The user's resources that an `up` with these flags deletes or replaces. Only their providers know that, so it takes a preview. */
+export async function lossesOfUp(
+  onStack: OnStack,
+  state: readonly StateResource[],
+  flags: readonly string[],
+): Promise<DataLoss[]> {
+  const candidates = deletable(state);
+  if (candidates.length === 0) return [];
+  const { operationsOf, isWhole } = await previewSteps(onStack, flags);
+  return candidates.flatMap((resource) => {
+    const operations = operationsOf(resource.urn);
+    if (operations.some((op) => op.includes("replace"))) return lossOf(resource, ", which a new one replaces");
+    if (operations.includes("delete")) return lossOf(resource);
+    // A preview also fails for a cluster that this `up` would repair.
+    const isUnknown = !isWhole && operations.length === 0;
+    return isUnknown ? lossOf(resource, ", if the program removes or replaces it: pulumi preview has failed") : [];
+  });
+}
+
+/** The user's resources that `destroy --exclude-protected` deletes. It also keeps what a protected resource depends on. */
+export function lossesOfDown(state: readonly StateResource[]): DataLoss[] {
+  const kept = new Set<string | undefined>();
+  // The state lists each resource after all that it depends on.
+  for (const { urn, protect, parent, provider, dependencies = [] } of state.toReversed())
+    if (protect === true || kept.has(urn))
+      for (const needed of [parent, provider?.replace(/::[^:]*$/, ""), ...dependencies]) kept.add(needed);
+  return deletable(state).flatMap((resource) => (kept.has(resource.urn) ? [] : lossOf(resource)));
+}
+
+/** Asks one question about the user's resources and the data in the cluster. If no one is asked, it lists the user's resources. */
+export async function confirmLosses(
+  command: "up" | "down",
+  { confirm, log }: PulumiSettings,
+  ofUser: readonly DataLoss[],
+  findInCluster: () => Promise<readonly DataLoss[]>,
+): Promise<void> {
+  if (confirm === undefined) return warnOfLosses(command, ofUser, log);
+  const inCluster = await findInCluster();
+  const listed = new Set(inCluster.map(({ object }) => keyOf(object)));
+  await confirm([...inCluster, ...ofUser.filter(({ object }) => !listed.has(keyOf(object)))]);
+}
