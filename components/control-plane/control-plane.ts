@@ -62,6 +62,8 @@ export interface KubeadmControlPlaneArgs
   readonly mode: "kubeadm";
   /** SSH login, the same for all hosts. */
   readonly ssh: SshArgs;
+  /** The stack's name and `quorum:owner`. Hosts that run another stack are rejected. @default only `clusterName` is compared */
+  readonly stack?: StepContext["stack"];
   /** Mirror of registry.k8s.io. @default none */
   readonly mirror?: string | undefined;
   /** Size and layout of etcd. `backup`, `maintenance` and `drill` are ignored here: each has its own component. */
@@ -125,7 +127,8 @@ export class ControlPlane extends pulumi.ComponentResource {
     } else {
       const settings = { ...kubeadmDefaults, ...args, etcd: { ...kubeadmDefaults.etcd, ...args.etcd } };
       const plan = planControlPlane(settings);
-      const kubeconfig = this.provision(name, args, { settings, plan, mirror: args.mirror, images: args.images });
+      const { stack, mirror, images } = args;
+      const kubeconfig = this.provision(name, args, { settings, plan, stack, mirror, images });
       const { endpoint, members, quorum, tolerance, warnings } = plan;
       this.access = { kubeconfig, clusterIdentifier: plan.clusterName };
       this.summary = { mode: "kubeadm", endpoint, members, quorum, tolerance, warnings };

@@ -126,12 +126,13 @@ export function writtenValue(key: string): unknown {
   return path.reduce((at, name) => (isMapping(at) ? at[name] : undefined), written) ?? undefined;
 }
 
-function controlPlaneArgs({ controlPlane, images }: WithSecrets<Config>): StackControlPlane {
+function controlPlaneArgs({ controlPlane, images, owner }: WithSecrets<Config>): StackControlPlane {
   if (controlPlane.mode === "existing") return controlPlane;
   const { user, port, bastion } = controlPlane.ssh;
   const references = hostStepReferences(controlPlane, images);
   return {
     ...controlPlane,
+    stack: { name: pulumi.getStack(), owner },
     mirror: images.mirror,
     images: references,
     ssh: { user, port, bastion, ...sshKey(controlPlane) },

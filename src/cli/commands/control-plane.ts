@@ -6,6 +6,7 @@ import { presentCluster } from "../control-plane/query-cluster.ts";
 import { printLine } from "../output.ts";
 import { executeOperation, type OperationContext, operationContext } from "../control-plane/operation-context.ts";
 import { checkRunningApp, deployRunningApp } from "../control-plane/keep-app.ts";
+import { refuseOtherStacks } from "../control-plane/other-stacks.ts";
 import { recover } from "../control-plane/recover.ts";
 import { replace } from "../control-plane/replace.ts";
 import { resize } from "../control-plane/resize.ts";
@@ -30,7 +31,10 @@ export async function controlPlane(argv: string[]): Promise<number> {
   const { subcommand, words, options } = readWords("control-plane", argv);
   using _progress = showProgress(options);
   const operation = operations[subcommand as keyof typeof operations];
-  await operation(operationContext(createRun(options, printLine, printLine)), words);
+  const context = operationContext(createRun(options, printLine, printLine));
+  const { settings, stack } = context;
+  if (!options.show) await refuseOtherStacks(settings.controlPlane, { name: stack.name, owner: stack.config().owner });
+  await operation(context, words);
   return 0;
 }
 

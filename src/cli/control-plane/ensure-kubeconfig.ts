@@ -37,8 +37,8 @@ async function askHosts(stack: Stack): Promise<MissingKubeconfig> {
     isUnread: true,
   });
   try {
-    const { controlPlane } = stack.config({ secrets: "available" });
-    const [failure] = controlPlane.mode === "kubeadm" ? await fetchKubeconfig(controlPlane, stack.name) : [];
+    const { controlPlane, owner } = stack.config({ secrets: "available" });
+    const [failure] = controlPlane.mode === "kubeadm" ? await fetchKubeconfig(controlPlane, stack.name, owner) : [];
     return failure === undefined
       ? { reason: `stack ${stack.name} is not deployed yet; run npx quorum up --stack ${stack.name}`, isUnread: false }
       : unread(failure);

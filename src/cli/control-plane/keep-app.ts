@@ -59,7 +59,7 @@ export async function deployRunningApp(context: OperationContext, hooks?: Deploy
 
 /** Why the cluster cannot be read; undefined if it can. */
 async function clusterProblem(context: OperationContext): Promise<string | undefined> {
-  await fetchKubeconfig(context.settings.controlPlane, context.stack.name);
+  await fetchKubeconfig(context.settings.controlPlane, context.stack.name, context.stack.config().owner);
   if (lacksKubeconfig(context)) return `${adminKubeconfig} cannot be read on ${context.plan.first.name}`;
   try {
     const { kubectl } = await openStackCluster(context.stack);

@@ -12,6 +12,7 @@ import { openStackCluster } from "../open-cluster.ts";
 import { engineOf, ignoreOutage, lacksKubeconfig } from "../open-engine.ts";
 import type { Run } from "../run.ts";
 import { reachCluster } from "../secrets/stack-store.ts";
+import { refuseOtherStacks } from "./other-stacks.ts";
 import { loginProblems } from "./reach-hosts.ts";
 import type { OperationSettings } from "./run-operation.ts";
 import { Interrupted } from "../../system/errors.ts";
@@ -68,6 +69,8 @@ export async function skipUnchangedHosts(run: Run): Promise<Run> {
   if (controlPlane.mode !== "kubeadm") return run;
   const isCi = readCiKubeconfig(ownKubeconfig(workspace, stack.name, stack.config()), stack.name, owner) !== undefined;
   const { failures, problems }: Logins = isCi ? { failures: [] } : await tryLogins(controlPlane);
+  if (problems !== undefined && problems.length < Object.keys(controlPlane.hosts).length)
+    await refuseOtherStacks(controlPlane, { name: stack.name, owner });
   const withHosts = { ...run, loginProblems: problems };
   if ((!isCi && failures.length === 0) || !(await reachCluster(run))) return withHosts;
   const isDirect = (await engineOf(run)).engine === "direct";

@@ -1,6 +1,7 @@
 import dns from "node:dns/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { notedOwner, ownerKey } from "../../config/owner-note.ts";
 import { parseConfig } from "../../config/parse.ts";
 import { newestEdition } from "../../config/schema/editions.ts";
 import { type HostAddress, Ssh, SshLoginError } from "../../engine/hosts/ssh.ts";
@@ -10,9 +11,10 @@ import { type ClusterChoice, withCluster } from "../../import/stack/cluster-choi
 import { parseDomains } from "../../import/stack/domains.ts";
 import { type Server, serversSection } from "../../import/stack/servers.ts";
 import { planControlPlane } from "../../plan/control-plane/index.ts";
-import { oneProblem, type Problem, refuse } from "../../plan/util/index.ts";
+import { oneProblem, type Problem, refuse, valueAt } from "../../plan/util/index.ts";
 import { inTemporaryDirectory } from "../../system/files.ts";
 import { describeHost } from "../control-plane/describe-host.ts";
+import { refuseOtherStacks } from "../control-plane/other-stacks.ts";
 import { hostNeeds, refuseUnfitHosts } from "../control-plane/prepare-hosts.ts";
 import type { Options } from "../options/options.ts";
 import type { Log } from "../output.ts";
@@ -57,8 +59,11 @@ export async function readServers(
   const choice = { context: "", controlPlane: section, registry, hasRegistry: true, platforms, domains };
   const config = parseConfig({ edition: newestEdition, ...withCluster({}, choice) });
   const { controlPlane } = config;
-  if (controlPlane.mode === "kubeadm")
-    await refuseUnfitHosts({ workspace, controlPlane, log }, planControlPlane(controlPlane), hostNeeds(config));
+  if (controlPlane.mode !== "kubeadm") return choice;
+  const written = valueAt(readProjectFile(workspace), ["config", ownerKey]);
+  const owner = typeof written === "string" ? written : notedOwner(workspace.root);
+  await refuseOtherStacks(controlPlane, { name: stack, owner }, true);
+  await refuseUnfitHosts({ workspace, controlPlane, log }, planControlPlane(controlPlane), hostNeeds(config));
   return choice;
 }
 

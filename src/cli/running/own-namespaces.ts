@@ -28,7 +28,7 @@ export async function refuseOtherNamespaces(
         ? `no stack; ${fix}`
         : other !== id.stack
           ? `stack ${other}; use --stack ${other}, or ${fix}`
-          : `the stack ${other} of another repository; ${fix}. If ${owner ?? ""} is this repository's ID, add it to Pulumi.yaml, under config: \`quorum:owner: ${owner ?? ""}\``;
+          : `the stack ${other} of another repository; ${fix}. Only if ${owner ?? ""} is this repository's ID, and not another app's, add it to Pulumi.yaml, under config: \`quorum:owner: ${owner ?? ""}\``;
     throw new Error(`stack ${id.stack} is not deployed in the namespace ${name}, which belongs to ${reason}`);
   }
 }

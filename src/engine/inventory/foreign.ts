@@ -8,7 +8,7 @@ import type { Inventory } from "./inventory.ts";
  * Objects that others have created must not be changed, and `down` must never delete them. An object belongs to the
  * stack if its inventory or its labels say so.
  *
- * @throws with every such object and both possible fixes
+ * @throws with every such object and the possible fixes
  */
 export function refuseForeign(
   candidates: readonly { readonly desired: Pick<DesiredObject, "key">; readonly live: KubeObject | undefined }[],
@@ -29,13 +29,17 @@ export function refuseForeign(
   const [owner] = owners;
   const ownId =
     owners.size === 1 && owner !== undefined && owner !== home.owner
-      ? `; if ${owner} is this repository's ID, add it to Pulumi.yaml, under config: \`quorum:owner: ${owner}\``
+      ? `; only if ${owner} is this repository's ID, and not another app's, add it to Pulumi.yaml, under config: \`quorum:owner: ${owner}\``
       : "";
   const labels = Object.entries({ [stackLabel]: home.stack, [ownerLabel]: home.owner }).flatMap(([key, value]) =>
     value === undefined ? [] : [`${key}=${value}`],
   );
+  // Adopting them would overwrite that stack's app, and let `down` delete it.
+  const fix = foreign.some(({ metadata }) => metadata.labels?.[stackLabel] !== undefined)
+    ? "use other names (quorum:namespaces), or another cluster"
+    : `use other names, or let the stack adopt them, after which up overwrites and down deletes them (kubectl label … ${labels.join(" ")} --overwrite)`;
   throw new Error(
-    `${count(lines.length, "object")} of the program already ${lines.length === 1 ? "exists" : "exist"} in the cluster, but ${lines.length === 1 ? "does" : "do"} not belong to the stack; use other names, or let the stack adopt them (kubectl label … ${labels.join(" ")} --overwrite)${ownId}:\n${lines.join("\n")}`,
+    `${count(lines.length, "object")} of the program already ${lines.length === 1 ? "exists" : "exist"} in the cluster, but ${lines.length === 1 ? "does" : "do"} not belong to the stack; ${fix}${ownId}:\n${lines.join("\n")}`,
   );
 }
 

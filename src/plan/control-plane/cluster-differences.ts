@@ -68,7 +68,7 @@ function otherClusters({ clusterName }: ControlPlanePlan, { hosts }: ControlPlan
           {
             host,
             what: `belongs to cluster ${cluster}, but quorum:controlPlane.clusterName is ${clusterName}`,
-            way: `remove it from quorum:controlPlane.hosts, or reset it (${guide}#reset-a-host)`,
+            way: "correct its address, or remove it from quorum:controlPlane.hosts",
             blocks: true,
             resizes: false,
           },

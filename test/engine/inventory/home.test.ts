@@ -83,7 +83,7 @@ describe("two repositories, each with a stack dev in one cluster", () => {
     const cluster = new FakeCluster([theirs, format2("other-2", [theirs])]);
     const home = await findHome(cluster.kubectl, claim(), []);
     expect(await failureOf(() => plan(cluster, home, [service("theirs", "shop-1")]))).toMatch(
-      /^1 object of the program already exists in the cluster, but does not belong to the stack; .*\(kubectl label … quorum\.dev\/stack=dev quorum\.dev\/owner=shop-1 --overwrite\); if other-2 is this repository's ID, add it to Pulumi\.yaml, under config: `quorum:owner: other-2`:\n {2}v1 Service apps\/theirs \(of stack dev of other-2\)$/,
+      /^1 object of the program already exists in the cluster, but does not belong to the stack; use other names \(quorum:namespaces\), or another cluster; only if other-2 is this repository's ID, and not another app's, add it to Pulumi\.yaml, under config: `quorum:owner: other-2`:\n {2}v1 Service apps\/theirs \(of stack dev of other-2\)$/,
     );
   });
 

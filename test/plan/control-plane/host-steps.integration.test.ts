@@ -164,12 +164,12 @@ describe("on a host", () => {
       [
         "a machine of a cluster that quorum does not manage",
         (on) => on.write("etc/kubernetes/admin.conf", "other"),
-        "quorum:controlPlane.hosts.a has /etc/kubernetes/admin.conf already, so 192.0.2.11 belongs to another cluster; run 'kubeadm reset' there, or use quorum:controlPlane.mode existing",
+        "a (192.0.2.11) belongs to a Kubernetes cluster that quorum did not create; use another server, or deploy to that cluster with a stack of 'npx quorum new STACK --context NAME'",
       ],
       [
         "a machine of another quorum cluster",
         (on) => on.write("etc/kubernetes/quorum/cluster", "prod\n"),
-        "quorum:controlPlane.hosts.a belongs to cluster prod, but quorum:controlPlane.clusterName is test; set that name, or run 'kubeadm reset' on 192.0.2.11 and remove /etc/kubernetes/quorum",
+        "a (192.0.2.11) belongs to cluster prod, but quorum:controlPlane.clusterName is test; use another server, or if you have edited that key since this stack was deployed, undo the edit",
       ],
     ])("rejects %s", (_, change, message) => {
       change(host);

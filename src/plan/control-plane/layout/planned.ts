@@ -8,6 +8,8 @@ import type { Requirement } from "./requirements.ts";
 export interface StepContext {
   readonly settings: KubeadmSettings;
   readonly plan: ControlPlanePlan;
+  /** The stack that the hosts belong to. @default only the cluster's name identifies them */
+  readonly stack?: { readonly name: string; readonly owner?: string | undefined } | undefined;
   /** Registry host that replaces all others. */
   readonly mirror?: string | undefined;
   /** References of images of data/images.yaml that static pods run, by their names there. */

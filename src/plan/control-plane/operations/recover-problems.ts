@@ -40,7 +40,7 @@ export function recoverProblems(
     problems.push(
       problemAt(`${hostsKey}.${lead.host}`, {
         rule: `belongs to cluster ${lead.cluster}, but quorum:controlPlane.clusterName is ${settings.clusterName}`,
-        fix: "set that name, or correct the host's address",
+        fix: "correct the host's address, or if you have edited that key since this stack was deployed, undo the edit",
       }),
     );
   }

@@ -35,6 +35,7 @@ import {
 import { noBalancerLines } from "../balancer/index.ts";
 import { proxyLines, registryLines, serviceLines } from "./host-services.ts";
 import { flannelLines } from "./flannel.ts";
+import { markerLines, otherStackLines } from "./host-owner.ts";
 import { installLines } from "./install.ts";
 import { networkToolLines, pluginCheckLines, routerCheckLines } from "./preflight.ts";
 import { removeFirewall } from "./firewall-step.ts";
@@ -64,6 +65,7 @@ export function prepareScript(context: StepContext, host: PlannedHost): string {
   const key = `quorum:controlPlane.hosts.${host.name}`;
   return lines(
     prelude,
+    otherStackLines(context, host),
     ...(settings.local ? [] : pluginCheckLines(context, host)),
     ...installLines(context, host, joinsEtcd(plan, host)),
     shellText("hosts/host-programs.sh", {
@@ -78,14 +80,7 @@ export function prepareScript(context: StepContext, host: PlannedHost): string {
     ...networkToolLines(context, host),
     ...machineLines(settings, host),
     ...newcomerLines(context, host),
-    shellText("hosts/cluster-marker.sh", {
-      address: host.address,
-      key,
-      marker: `${hostDirectory}/cluster`,
-      cluster: shellQuote(plan.clusterName),
-      name: plan.clusterName,
-      hostFolder: hostDirectory,
-    }),
+    ...markerLines(context),
     ...serviceLines(settings, host),
     ...(settings.local || plan.firewall ? [] : [removeFirewall]),
     ...shutdownLines(settings, host),

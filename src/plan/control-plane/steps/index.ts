@@ -1,4 +1,5 @@
 export { type BundleFile, bundleFiles, bundleMarker, bundleMemory } from "./bundle.ts";
+export { otherStackLines } from "./host-owner.ts";
 export { hostScripts, kubeconfigStep, stepsOf } from "./host-scripts.ts";
 export { networkScript, nodeScript } from "./host-steps.ts";
 export { certificatesScript, factsOf, initScript } from "./init-step.ts";
