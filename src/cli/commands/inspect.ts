@@ -3,7 +3,7 @@ import { list } from "../../plan/util/index.ts";
 import { differencesOf } from "../../plan/cluster/index.ts";
 import { readRecord, recordText } from "../../config/record-file.ts";
 import { writeAtomically } from "../../system/files.ts";
-import { readClusterId } from "../../program/cluster/cluster-identity.ts";
+import { expectedClusterId, readClusterId } from "../../program/cluster/cluster-identity.ts";
 import { readPath, withCluster } from "../../program/cluster/cluster-reads.ts";
 import { readCluster, type UnreadFact } from "../../program/cluster/read-cluster.ts";
 import { monitoredNamespaces, type ReadApiPath } from "../../program/cluster/scrape-targets.ts";
@@ -50,10 +50,15 @@ export async function inspectStack(options: Options, log: Log): Promise<void> {
       if (!isForbidden(error)) throw error;
       return before?.id;
     });
-    const last = (before?.id ?? id) === id ? before : undefined;
+    const last = (expectedClusterId({ ...config, cluster: before }) ?? id) === id ? before : undefined;
     return {
       last,
-      ...(await readCluster(read, stack, monitoredNamespaces(config), { owner: config.owner, last, warn: log })),
+      ...(await readCluster(read, stack, monitoredNamespaces(config), {
+        owner: config.owner,
+        controlPlane: config.controlPlane,
+        last,
+        warn: log,
+      })),
     };
   });
   const name = basename(file);

@@ -1,4 +1,5 @@
 import type { ClusterRecordFile } from "../../config/record-file.ts";
+import { isToolContext } from "../../local/tool-clusters.ts";
 import type { ReadApiPath } from "./scrape-targets.ts";
 import { isForbidden } from "../../system/kubectl-errors.ts";
 
@@ -13,9 +14,12 @@ interface ClusterSettings {
   readonly controlPlane: { readonly mode: string; readonly context?: string | undefined };
 }
 
-/** The ID that a stack's cluster must have. The kubeconfig of a cluster that the stack creates comes from its hosts. */
+/**
+ * The ID that a stack's cluster must have. The kubeconfig of a cluster that the stack creates comes from its hosts, and each developer has
+ * their own cluster of a tool such as OrbStack.
+ */
 export const expectedClusterId = ({ cluster, controlPlane }: ClusterSettings): string | undefined =>
-  controlPlane.mode === "existing" ? cluster?.id : undefined;
+  controlPlane.mode === "existing" && !isToolContext(controlPlane.context ?? "") ? cluster?.id : undefined;
 
 /** @throws if the stack's context is of another cluster than the recorded one: names such as `default` are in many kubeconfigs */
 export async function refuseOtherCluster(

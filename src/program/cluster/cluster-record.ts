@@ -67,8 +67,13 @@ async function recordOfNewStack(stack: string, config: StackConfig): Promise<Clu
         `${name} is missing, but the stack was planned by it; restore it from Git, or write it again: ${inspect(stack)}`,
       );
     if (live === undefined && !isCi())
-      return (await readCluster(read, stack, monitoredNamespaces(config), { owner: config.owner, warn: logWarning }))
-        .record;
+      return (
+        await readCluster(read, stack, monitoredNamespaces(config), {
+          owner: config.owner,
+          controlPlane,
+          warn: logWarning,
+        })
+      ).record;
     void pulumi.log.info(
       asAdvice(`without a ${name} the plan depends on what the cluster answers; write it: ${inspect(stack)}`),
     );

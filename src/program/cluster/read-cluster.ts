@@ -26,6 +26,7 @@ import type { InjectionWebhook } from "../../plan/mesh/index.ts";
 import { countOf, isSelfSigned } from "../../plan/monitoring/scrape/index.ts";
 import { type ClusterRecordFile, recordFormat } from "../../config/record-file.ts";
 import { knownApis } from "../../plan/enums/index.ts";
+import { isToolContext } from "../../local/tool-clusters.ts";
 import { readClusterId } from "./cluster-identity.ts";
 import { findMonitoring } from "../existing-monitoring.ts";
 import { findIstio } from "./read-istio.ts";
@@ -51,13 +52,15 @@ type Fact = Exclude<keyof ClusterRecordFile, "format">;
 interface ReadOptions {
   /** `quorum:owner`, which distinguishes the stack from another repository's with the same name. */
   readonly owner?: string | undefined;
+  /** The stack's `quorum:controlPlane`, whose context can show that the cluster is a personal one. */
+  readonly controlPlane?: { readonly mode: string; readonly context?: string | undefined };
   /** The record whose values are kept if the cluster does not respond. */
   readonly last?: ClusterRecordFile | undefined;
   readonly warn: (warning: string) => void;
 }
 
 const admission = "/apis/admissionregistration.k8s.io/v1";
-/** Each developer has their own such cluster for the same stack, and often creates it again. */
+/** Each developer has their own such cluster for the same stack, and often creates it again. These are known under any context name. */
 const personalPlatforms = ["docker-desktop", "k3d", "kind", "minikube"];
 const listedNodes = 50;
 /** Maximum number of node pools whose kubelet is queried: one per pool, as they share their configuration. */
@@ -73,7 +76,7 @@ export async function readCluster(
   read: ReadApiPath,
   stack: string,
   monitored: MonitoredNamespaces,
-  { owner, last, warn }: ReadOptions,
+  { owner, controlPlane, last, warn }: ReadOptions,
 ): Promise<{ readonly record: ClusterRecordFile; readonly unread: readonly UnreadFact[] }> {
   const unread: UnreadFact[] = [];
   // If either side has no owner, the name decides.
@@ -111,6 +114,7 @@ export async function readCluster(
   );
   const finders: { readonly [Key in Fact]: () => Promise<ClusterRecordFile[Key]> } = {
     id: async () =>
+      isToolContext(controlPlane?.context ?? "") ||
       personalPlatforms.includes((await platform().catch(() => last?.platform)) ?? "")
         ? undefined
         : readClusterId(read),
