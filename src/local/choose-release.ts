@@ -20,7 +20,7 @@ async function choose(log: (line: string) => void): Promise<void> {
   if (existingHosts().length > 0) {
     if (!compiles || !runsPackaged()) return;
     throw new Error(
-      `--compile is given, but this project has hosts that run Kubernetes ${localRelease()}; delete them first: npx quorum local reset`,
+      `--compile is given, but this project has hosts that run Kubernetes ${localRelease()}; omit it, or delete them with all their volumes: npx quorum local reset`,
     );
   }
   notePackaged(false);

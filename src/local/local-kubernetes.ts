@@ -12,7 +12,7 @@ export const localRelease = (packaged?: boolean): string => partVersion("kuberne
 export function releaseLine(): string {
   const line = `local hosts run Kubernetes ${localRelease()}`;
   if (!runsPackaged()) return line;
-  return `${line} from conda-forge, which is no longer updated; to compile ${catalogRelease(imageCatalog()) ?? "the shipped version"} instead: npx quorum local reset, then npx quorum start --compile`;
+  return `${line} from conda-forge, which is no longer updated; to compile ${catalogRelease(imageCatalog()) ?? "the shipped version"} instead: npx quorum local reset, which deletes all volumes, then npx quorum start --compile`;
 }
 
 /** Version of the pause image that kubeadm of conda-forge's release uses. */

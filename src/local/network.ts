@@ -60,7 +60,7 @@ export async function refuseForeignBridge(): Promise<void> {
   if (owner === undefined || owner === projectRoot) return;
   if (isOtherCheckout(owner)) {
     throw new Error(
-      `the local hosts of this machine belong to another project, ${owner}; deploy to its cluster with a stack of npx quorum new, or run \`npx quorum local reset\` there first`,
+      `the local hosts of this machine belong to another project, ${owner}; deploy to its cluster with a stack of npx quorum new, or run \`npx quorum local reset\` there first, which deletes its cluster with all volumes`,
     );
   }
   // Its checkout is not using it: the remains of its hosts are removed when hosts with their names start, or by its own reset.

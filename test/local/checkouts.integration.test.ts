@@ -74,7 +74,7 @@ describe.skipIf(!hasNamespaces)("two checkouts with the same host names", () => 
         console.log(await first.ensureLocal(needs, () => undefined).catch((error) => error.message));
         registry.close();`)}`);
     expect(output).toBe(
-      "the local hosts of this machine belong to another project, /media/second; deploy to its cluster with a stack of npx quorum new, or run `npx quorum local reset` there first",
+      "the local hosts of this machine belong to another project, /media/second; deploy to its cluster with a stack of npx quorum new, or run `npx quorum local reset` there first, which deletes its cluster with all volumes",
     );
   });
 });

@@ -12,6 +12,6 @@ if [ ! -e @marker@ ] && [ ! -e @hostFolder@/cluster ]; then
   directory=/var/lib
   [ ! -d /var/lib/containerd ] || directory=/var/lib/containerd
   free=$(df -Pk $directory | awk 'END { print int($4 / 1048576) }')
-  [ "$free" -ge @freeGiB@ ] || problem "@host@ (@address@) has $free GiB free in $directory, but Kubernetes and its images need at least @freeGiB@; delete files there, or use a larger disk"
+  [ "$free" -ge @freeGiB@ ] || problem "@host@ (@address@) has $free GiB free in $directory, but Kubernetes and its images need at least @freeGiB@; use a larger disk, or free space on that file system"
 fi
 [ -z "$problems" ] || fail "$problems"

@@ -167,7 +167,10 @@ export async function listSecrets(
     const used = usedBy.length === 0 ? "" : `  used by ${list(usedBy)}`;
     log(`${namespace}/${name}  ${keys.join(", ")}  ${created === null ? "not created yet" : `made ${created}`}${used}`);
   }
-  for (const orphan of unconfigured) log(`${orphan}  no longer configured; delete it with kubectl delete secret`);
+  for (const orphan of unconfigured)
+    log(
+      `${orphan}  no longer configured; its values cannot be generated again, so only if no pod and no stored data need them, delete it with kubectl delete secret`,
+    );
 }
 
 function find({ secrets, namespaces, stack }: SecretRun, name: string) {

@@ -65,7 +65,7 @@ function refuseOtherStacks(stack: string): void {
   const others = [...new Set(owners)].filter((owner) => owner !== stack);
   if (others.length > 0)
     throw new Error(
-      `--stack is "${stack}", but local reset acts on the hosts of ${list(others)} too; omit --stack, or delete only this stack's hosts with npx quorum local remove --stack ${stack}`,
+      `--stack is "${stack}", but local reset acts on the hosts of ${list(others)} too; delete only this stack's hosts with npx quorum local remove --stack ${stack}, or omit --stack to delete theirs too, with all volumes`,
     );
 }
 

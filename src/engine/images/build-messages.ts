@@ -38,7 +38,7 @@ export function buildMessage(job: ImageJob, result: ProcessResult): string {
   // BuildKit also pushes: an image for several platforms, and a cache.
   if (/failed to push|error writing (layer|manifest|config) blob/i.test(output)) return pushMessage(job, result);
   const fix = /no space left on device/i.test(output)
-    ? "the disk is full; free some space (docker system prune)"
+    ? "the disk is full; free some space (docker builder prune)"
     : noTls.test(output)
       ? `the registry of a base image uses HTTP; ${allowHttp}`
       : (builderFixes.find(([pattern]) => pattern.test(output))?.[1] ?? "fix the Dockerfile or its commands");

@@ -24,5 +24,8 @@ export function deleteKeptLines({ kubeconfig, context }: KubectlTarget, kept: re
   return [
     "to delete what is kept, with its data, run this and then down again:",
     ...commands.map((line) => `  ${line}`),
+    ...(kept.some(({ kind }) => kind === "Namespace" || kind === "CustomResourceDefinition")
+      ? ["a namespace or a definition is deleted with all its objects, including those of others"]
+      : []),
   ];
 }

@@ -51,12 +51,18 @@ function refusalOf(line: string, object: KubeObject): Refusal {
   return immutableField(object, /^\[?([\w.[\]"/-]+):/.exec(message)?.[1] ?? "a field");
 }
 
+/** A definition is deleted with all its objects, and an operator's object, such as a database, often with its volumes. */
+const holdsData = ({ apiVersion, kind }: KubeObject): boolean =>
+  /^(PersistentVolume|VolumeSnapshot|CustomResourceDefinition$|Namespace$)/.test(kind) ||
+  !/^(v1$|\w+\/|[\w.]+\.k8s\.io\/)/.test(apiVersion);
+
 export function immutableField(object: KubeObject, field: string): Refusal {
   const { namespace } = object.metadata;
   const remove = `kubectl delete ${object.kind.toLowerCase()} ${object.metadata.name}${namespace === undefined ? "" : ` -n ${namespace}`}`;
   // Deleting it with its dependents can delete its claims, and a new name gives it empty ones.
-  const fix =
-    object.kind === "StatefulSet" && "volumeClaimTemplates" in (object["spec"] as object)
+  const fix = holdsData(object)
+    ? "restore that value, as deleting or renaming the object can lose its data"
+    : object.kind === "StatefulSet" && "volumeClaimTemplates" in (object["spec"] as object)
       ? `delete it without its claims (${remove} --cascade=orphan), then its pods, and run up again`
       : `rename the object, or delete it first (${remove}) and run up again`;
   return { object, message: `${field} is immutable; ${fix}`, isImmutable: true };

@@ -39,7 +39,7 @@ function readLogin(file: string): string | undefined {
     return readJsonFile<{ readonly current?: string }>(file)?.current;
   } catch (error) {
     throw new Error(
-      `${file} cannot be read, so the location of the stack's state is unknown; run pulumi login, or delete that file`,
+      `${file} cannot be read, so the location of the stack's state is unknown; run pulumi login; if that fails too, first move that file elsewhere, as it has your access tokens`,
       { cause: error },
     );
   }

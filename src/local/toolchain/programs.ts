@@ -141,7 +141,7 @@ async function createPart(name: ToolchainPartName, work: string, log: Log): Prom
   // There are no sources here to compile that release from.
   if (isPackaged(name))
     throw new Error(
-      `${name} ${partVersion(name)}, which the local hosts run, is unavailable (${missing}); try again, or delete the hosts (npx quorum local reset) and run: npx quorum start --compile`,
+      `${name} ${partVersion(name)}, which the local hosts run, is unavailable (${missing}); try again, or delete the hosts with all their volumes (npx quorum local reset) and run: npx quorum start --compile`,
     );
   assertMayCompile(`${name} ${partVersion(name)}`, missing);
   if (findProgram("go") === undefined)

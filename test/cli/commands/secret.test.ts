@@ -102,7 +102,7 @@ test("the list shows the secrets and their users", async () => {
   await listSecrets(run);
   expect(lines).toEqual([
     "apps/shop-database  password  made 2026-01-02T03:04:05Z  used by deployment/shop",
-    "apps/old  no longer configured; delete it with kubectl delete secret",
+    "apps/old  no longer configured; its values cannot be generated again, so only if no pod and no stored data need them, delete it with kubectl delete secret",
   ]);
   expect(calls.filter((call) => call.includes("secret") && call.endsWith("-o json"))).toEqual([]);
 });
