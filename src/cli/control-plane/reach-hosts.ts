@@ -40,3 +40,10 @@ export async function loginProblems({ workspace, controlPlane }: Hosts): Promise
   );
   return found.flat();
 }
+
+/** Whether a host denies a login that has only the agent and the stack file, as that of Pulumi's provider. */
+export async function needsSshConfig({ workspace, controlPlane }: Hosts): Promise<boolean> {
+  using ssh = new Ssh(workspace);
+  const names = Object.keys(controlPlane.hosts);
+  return (await Promise.all(names.map((name) => ssh.acceptsAgent(addressOf(controlPlane, name))))).includes(false);
+}

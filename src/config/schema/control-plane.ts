@@ -232,7 +232,7 @@ export const controlPlaneSchema = z.discriminatedUnion(
         ),
       balancer: balancer.default({ kind: "given" }).describe("Load balancer in front of the API servers."),
       ssh: mapping({
-        user: text("a user name", "root", /^[a-z_][a-z0-9_-]*$/, 32)
+        user: text("a user name", "root", /^\w[\w.-]*$/, 32)
           .default("root")
           .describe("User on the hosts. Users other than root need sudo without a password."),
         port: integer(1, 65535, 22).default(22).describe("SSH port of the hosts."),
@@ -247,12 +247,12 @@ export const controlPlaneSchema = z.discriminatedUnion(
         agent: flag()
           .optional()
           .describe(
-            "Whether to use the keys of your SSH agent instead, such as keys with a passphrase. Default: false.",
+            "Whether to use the keys of your SSH agent and your SSH configuration instead, such as keys with a passphrase. Default: false.",
           ),
         bastion: mapping({
           host: sshHost.describe("Address of the bastion."),
           port: integer(1, 65535, 22).default(22).describe("SSH port of the bastion."),
-          user: text("a user name", "jump", /^[a-z_][a-z0-9_-]*$/, 32)
+          user: text("a user name", "jump", /^\w[\w.-]*$/, 32)
             .optional()
             .describe("User on the bastion. Default: ssh.user."),
           hostKey: hostKey.describe("Public SSH host key of the bastion, as for hosts."),

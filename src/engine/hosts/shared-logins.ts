@@ -1,8 +1,8 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { homedir, tmpdir } from "node:os";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { attempt } from "../../plan/util/index.ts";
 import { runProcess } from "../../system/process.ts";
+import { sshConfigLines } from "./ssh-config.ts";
 
 /** A connection also ends after this time without a script, as when the command is killed. */
 const idleSeconds = 10;
@@ -12,7 +12,7 @@ let shared: { readonly directory: string; readonly logins: string[] } | undefine
 /** Until the result is disposed, the checks of a host use one SSH connection. */
 export function shareLogins(): AsyncDisposable | undefined {
   // The user's own shared connection may be the only way past a second factor.
-  const hasOwn = /^\s*ControlPath\b/im.test(attempt(() => readFileSync(join(homedir(), ".ssh/config"), "utf8")) ?? "");
+  const hasOwn = sshConfigLines().some(([keyword]) => keyword === "controlpath");
   // The path of a socket has at most 104 bytes, and the client of Windows cannot share a connection.
   if (shared !== undefined || hasOwn || !/^\/[\w./-]{1,60}$/.test(tmpdir())) return undefined;
   const directory = mkdtempSync(join(tmpdir(), "quorum-"));

@@ -1,11 +1,13 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { formatProblem, problemAt, type ProblemDetails, shellQuote } from "../../plan/util/index.ts";
 import { type Workspace, writeAtomically } from "../../system/files.ts";
 import { knownAs } from "../../system/host-keys.ts";
 import { removeLeftovers } from "../../system/lock.ts";
 import { lastLines, type ProcessResult, runProcess } from "../../system/process.ts";
 import { sharingOptions } from "./shared-logins.ts";
+import { findRoutes, knownRoutes, rememberRoutes, type SshRoute } from "./ssh-routes.ts";
 
 /** SSH connection settings of a host; `name` is for messages. */
 export interface HostAddress {
@@ -55,10 +57,12 @@ let keyFiles = 0;
 
 /** Runs scripts on hosts with the ssh client; uses its own known_hosts file and never changes the user's. */
 export class Ssh {
+  readonly #workspace: Workspace;
   readonly #folder: string;
   readonly #keys = new Map<string, string>();
 
   constructor(workspace: Workspace) {
+    this.#workspace = workspace;
     this.#folder = join(workspace.stateDir, "ssh");
   }
 
@@ -77,15 +81,43 @@ export class Ssh {
     const { host, port, user, privateKey, hostKey, bastion } = address;
     const login = JSON.stringify([host, port, user, privateKey, hostKey, bastion?.host, bastion?.hostKey]);
     const sharing = isUnshared ? [] : sharingOptions(login);
-    const result = await runProcess("ssh", [...sharing, ...this.commandLine(address)], {
-      input: script,
-      signal,
-      ...(onStdout === undefined ? {} : { onStdout: (text) => onStdout(text.replace(`${marker}\n`, "")) }),
-      ...(onStderr === undefined ? {} : { onStderr }),
-    });
-    const start = result.stdout.indexOf(`${marker}\n`);
-    if (start === -1) throw new SshLoginError(address, explainFailure(address, result, this.#folder));
-    return { ...result, stdout: result.stdout.slice(start + marker.length + 1) };
+    const failures: LoginDetails[] = [];
+    for await (const route of this.#routes(address)) {
+      const result = await runProcess("ssh", [...sharing, ...this.#arguments(address, route, standardInput)], {
+        input: script,
+        signal,
+        ...(onStdout === undefined ? {} : { onStdout: (text) => onStdout(text.replace(`${marker}\n`, "")) }),
+        ...(onStderr === undefined ? {} : { onStderr }),
+      });
+      const start = result.stdout.indexOf(`${marker}\n`);
+      if (start !== -1) {
+        const others = knownRoutes(this.#workspace, host).filter((known) => !isDeepStrictEqual(known, route));
+        if (failures.length > 0) rememberRoutes(this.#workspace, host, [route, ...others]);
+        return { ...result, stdout: result.stdout.slice(start + marker.length + 1) };
+      }
+      const failure = explainFailure(address, result, this.#folder);
+      // With any other exit code, ssh has logged in.
+      if (result.code !== 255 || signal?.aborted === true) throw new SshLoginError(address, failure);
+      failures.push(failure);
+    }
+    throw new SshLoginError(address, failures[0] ?? { rule: "is not accessible" });
+  }
+
+  /** The user's configuration is only searched once the known routes have failed. */
+  async *#routes({ host, hostKey, bastion }: HostAddress): AsyncGenerator<SshRoute> {
+    const tried = [...knownRoutes(this.#workspace, host)];
+    yield* tried;
+    for (const route of await findRoutes(host, bastion?.host, hostKey !== undefined)) {
+      if (tried.some((known) => isDeepStrictEqual(known, route))) continue;
+      tried.push(route);
+      yield route;
+    }
+  }
+
+  /** Whether the login works with the keys of the agent alone, and without the user's configuration. */
+  async acceptsAgent(address: HostAddress): Promise<boolean> {
+    const args = this.#arguments(address, { alias: address.host }, "true", ["-F", "none", "-o", "IdentityFile=none"]);
+    return (await runProcess("ssh", args, { input: "" })).code === 0;
   }
 
   /** Removes the private key files that this run wrote. */
@@ -100,27 +132,38 @@ export class Ssh {
    * @param command runs as root, even if the login is another user's
    */
   commandLine(address: HostAddress, command = standardInput): string[] {
-    const { host, port, user, bastion } = address;
+    const [route = { alias: address.host }] = knownRoutes(this.#workspace, address.host);
+    return this.#arguments(address, route, command);
+  }
+
+  /** @param flags for the connections to the host and to its bastion */
+  #arguments(address: HostAddress, route: SshRoute, command: string, flags: readonly string[] = []): string[] {
+    const { user, privateKey, bastion } = address;
     const remoteCommand = command === standardInput ? command : `bash -c ${shellQuote(command)}`;
+    const hasOwnProxy = route.hostName !== undefined && bastion?.hostKey === undefined;
+    const proxy =
+      bastion === undefined || hasOwnProxy
+        ? []
+        : ["-o", `ProxyCommand=${this.#proxyCommand({ ...bastion, privateKey }, route.bastionAlias, flags)}`];
     return [
       "-T",
-      ...this.#options(address),
-      ...(bastion === undefined ? [] : ["-o", `ProxyCommand=${this.#proxyCommand(address, bastion)}`]),
-      ...["-p", String(port), "-l", user, "--", host, user === "root" ? command : `sudo -n ${remoteCommand}`],
+      ...flags,
+      ...proxy,
+      ...this.#options(address, route),
+      ...destination(address, route),
+      user === "root" ? command : `sudo -n ${remoteCommand}`,
     ];
   }
 
   /** Not ssh's ProxyJump, which would use neither this key nor this known_hosts file. */
-  #proxyCommand({ privateKey }: HostAddress, bastion: NonNullable<HostAddress["bastion"]>): string {
-    const { host, port, user, hostKey } = bastion;
-    const options = this.#options({ host, port, user, privateKey, hostKey }).map((option) =>
-      option.replaceAll("%", "%%"),
-    );
-    const args = ["ssh", ...options, "-W", "%h:%p", "-p", String(port), "-l", user, "--", host];
-    return args.map(shellQuote).join(" ");
+  #proxyCommand(bastion: HostAddress, alias: string | undefined, flags: readonly string[]): string {
+    const route = { alias: alias ?? bastion.host };
+    const options = this.#options(bastion, route).map((option) => option.replaceAll("%", "%%"));
+    return ["ssh", ...flags, ...options, "-W", "%h:%p", ...destination(bastion, route)].map(shellQuote).join(" ");
   }
 
-  #options(address: HostAddress): string[] {
+  /** An alias only selects entries of the configuration, so editing it leads to no other machine. */
+  #options(address: HostAddress, { alias, hostName = address.host }: SshRoute): string[] {
     const known = address.hostKey === undefined ? this.#knownHosts() : this.#pinnedHost(address, address.hostKey);
     const options = {
       BatchMode: "yes",
@@ -130,6 +173,12 @@ export class Ssh {
       StrictHostKeyChecking: address.hostKey === undefined ? "accept-new" : "yes",
       UserKnownHostsFile: `"${known}"`,
       LogLevel: "ERROR",
+      // The entry of a host may be meant for a terminal.
+      RemoteCommand: "none",
+      PermitLocalCommand: "no",
+      ClearAllForwardings: "yes",
+      HostKeyAlias: knownAs(address.host, address.port),
+      ...((alias !== address.host || hostName !== address.host) && { HostName: hostName }),
       ...(address.privateKey === undefined ? {} : { IdentitiesOnly: "yes", IdentityAgent: "none" }),
     };
     return [
@@ -162,6 +211,10 @@ export class Ssh {
   }
 }
 
+function destination({ port, user }: HostAddress, { alias }: SshRoute): string[] {
+  return ["-p", String(port), "-l", user, "--", alias];
+}
+
 function explainFailure(address: HostAddress, result: ProcessResult, directory: string): LoginDetails {
   const { host, port, user } = address;
   const reason = lastLines(result.stderr, 1).join("") || `ssh exited with code ${result.code}`;
@@ -185,11 +238,16 @@ function explainFailure(address: HostAddress, result: ProcessResult, directory: 
       fix: `set quorum:controlPlane.ssh.user to ${other === "NONE" ? "the user that your provider names" : other}`,
       optionFix: other === "NONE" ? "name the user that your provider names" : `name the user ${other}`,
     };
+  if (/too many authentication failures/i.test(result.stderr)) {
+    const fix = `in ~/.ssh/config, give a Host with the HostName ${host} its IdentityFile, and IdentitiesOnly yes`;
+    return { rule: `${where}: it has ended the login after too many wrong keys`, fix, optionFix: fix };
+  }
   if (/permission denied/i.test(result.stderr))
     return {
       rule: `${where}: ${reason}`,
-      fix: `${address.privateKey === undefined ? "add your key to your agent with ssh-add, or " : ""}set quorum:controlPlane.ssh to a user and key that the host accepts`,
-      optionFix: "add a key that the server accepts to your agent with ssh-add FILE, or name another user",
+      fix: `${address.privateKey === undefined ? "name your key in ~/.ssh/config, add it to your agent with ssh-add, or " : ""}set quorum:controlPlane.ssh to a user and key that the host accepts`,
+      optionFix:
+        "use the name with which ssh logs in; quorum cannot ask for a password, so add a key with a passphrase to your agent with ssh-add FILE",
     };
   if (/sudo/.test(result.stderr))
     return {
