@@ -64,6 +64,10 @@ export interface KubeadmControlPlaneArgs
   readonly ssh: SshArgs;
   /** The stack's name and `quorum:owner`. Hosts that run another stack are rejected. @default only `clusterName` is compared */
   readonly stack?: StepContext["stack"];
+  /** Whether steps that have run keep their old scripts for now, so that a changed script needs no SSH. @default false */
+  readonly defersChanges?: boolean | undefined;
+  /** Content of the cluster's kubeconfig, if the steps are run outside Pulumi. None is declared then. @default the steps are declared */
+  readonly existingKubeconfig?: string | undefined;
   /** Mirror of registry.k8s.io. @default none */
   readonly mirror?: string | undefined;
   /** Size and layout of etcd. `backup`, `maintenance` and `drill` are ignored here: each has its own component. */
@@ -138,6 +142,7 @@ export class ControlPlane extends pulumi.ComponentResource {
 
   /** Runs the plan's steps one at a time, so that only one host changes at once. */
   private provision(name: string, args: KubeadmControlPlaneArgs, context: StepContext): pulumi.Output<string> {
+    if (args.existingKubeconfig !== undefined) return pulumi.secret(args.existingKubeconfig);
     const created = new Map<string, command.remote.Command>();
     const asUser = (script: string) => ((args.ssh.user ?? "root") === "root" ? script : asRoot(script));
     let last: command.remote.Command | undefined;
@@ -157,7 +162,10 @@ export class ControlPlane extends pulumi.ComponentResource {
           parent: this,
           dependsOn: last ? [last] : [],
           additionalSecretOutputs: ["stdout", "stderr"],
-          ignoreChanges: ignoredChanges(args.ssh, role),
+          ignoreChanges: [
+            ...ignoredChanges(args.ssh, role),
+            ...(args.defersChanges === true ? ["create", "update"] : []),
+          ],
         },
       );
       created.set(role, last);

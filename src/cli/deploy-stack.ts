@@ -84,7 +84,10 @@ export async function deployStack(run: Run, app: AppSource, hooks: DeployHooks =
     isCommand && (app.from === "checkout" || app.from === "images") && ((current: Run) => chooseSecrets(current)),
     // Images that already run need no signature, and their registry may have been on the host that is lost.
     app.from !== "running" && steps.verifySignatures,
-    isCommand && upOptions.expectsNoChange !== true && needsHosts !== true && skipUnchangedHosts,
+    isCommand &&
+      upOptions.expectsNoChange !== true &&
+      needsHosts !== true &&
+      ((current: Run) => skipUnchangedHosts(current, app.from === "checkout" || app.from === "images")),
     isCommand && upOptions.expectsNoChange !== true && steps.checkHosts,
     listsHosts !== true && steps.printHostDifferences,
     // A rollback or the repair of a host must not be refused.

@@ -152,6 +152,7 @@ export async function openPulumiState(run: Run, choice: CliChoice): ReturnType<P
 async function openPulumiEngine(run: Run, choice: CliChoice, confirm?: Session["confirm"]): Promise<PulumiEngine> {
   const { options, stack, log } = run;
   const { PulumiEngine } = await import("../engine/pulumi-cli/pulumi-engine.ts");
+  const { controlPlane } = stack.config();
   return new PulumiEngine({
     program: choice.pulumi,
     backend: choice.backend,
@@ -163,6 +164,11 @@ async function openPulumiEngine(run: Run, choice: CliChoice, confirm?: Session["
     confirm,
     session: () => openSession(run, "available"),
     pushed: (image) => attachDocuments(image, log),
+    defersHostSteps: run.defersHostSteps,
+    needsSshConfig:
+      controlPlane.mode === "kubeadm" && controlPlane.ssh.agent === true
+        ? async () => (await import("./control-plane/reach-hosts.ts")).needsSshConfig({ workspace, controlPlane })
+        : undefined,
     sshKey: () => personalKey(stack),
     log,
   });

@@ -32,6 +32,8 @@ export interface Run {
   readonly loginProblems?: readonly Problem[] | undefined;
   /** Set by `skipUnchangedHosts`, if the run goes on without the hosts. */
   readonly offNodes?: OffNodes;
+  /** Set with `offNodes`, if steps that only this version of quorum changes wait for a later run. */
+  readonly defersHostSteps?: boolean;
   /** Set if the app is that of a release instead of the checkout's: what the new release records. */
   readonly restores?: Pick<Release, "commit" | "checkout" | "config" | "app" | "rollbackTo">;
   /** Set by `checkCheckout`, in a Git repository, with the deployed release that it was compared with. */

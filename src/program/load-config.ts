@@ -19,6 +19,7 @@ import { fromHome } from "../config/home-path.ts";
 import { isOffline } from "../config/offline.ts";
 import { type Config, parseConfig, parseValue } from "../config/parse.ts";
 import { openSshKey } from "../config/private-key.ts";
+import { hostStepArgs } from "./host-step-args.ts";
 import { runnerOf } from "../config/runner.ts";
 import type { WithSecrets } from "../config/secret-keys.ts";
 import { withSecrets } from "../config/mark-secrets.ts";
@@ -133,6 +134,7 @@ function controlPlaneArgs({ controlPlane, images, owner }: WithSecrets<Config>):
   return {
     ...controlPlane,
     stack: { name: pulumi.getStack(), owner },
+    ...(runnerOf(pulumi.runtime.allConfig()) !== "direct" && hostStepArgs(controlPlane.ssh)),
     mirror: images.mirror,
     images: references,
     ssh: { user, port, bastion, ...sshKey(controlPlane) },

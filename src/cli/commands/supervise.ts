@@ -11,6 +11,7 @@ import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { RunningStack } from "../../engine/stack-file/running-stack.ts";
 import { isMapping, mapValues, parseJson } from "../../plan/util/index.ts";
 import type { DeployOptions } from "../../program/deploy-types.ts";
+import { hostStepArgs } from "../../program/host-step-args.ts";
 import { deploy } from "../../program/deploy.ts";
 import type { ProgramMessage, SupervisorMessage, SupervisorRequest } from "../../program/supervisor.ts";
 import { describeFailure, exitCodeOf } from "../../system/errors.ts";
@@ -21,7 +22,7 @@ import { deployStack } from "../deploy-stack.ts";
 import { openSession } from "../open-engine.ts";
 import { readOptions } from "../options/options.ts";
 import type { Run } from "../run.ts";
-import { offNodesOf } from "../control-plane/unchanged-hosts.ts";
+import { checkDeferredSteps, offNodesOf } from "../control-plane/unchanged-hosts.ts";
 
 const send = (message: SupervisorMessage): void => void process.stdout.write(`${JSON.stringify(message)}\n`);
 const nothing = (): undefined => undefined;
@@ -81,7 +82,14 @@ async function superviseRun(
   if (mode !== "up") return checkProgram(session, program);
   const up = (hooks: Parameters<typeof superviseProgram>[2]) =>
     superviseProgram(session, program, hooks).then(() => ({ outputs: {} }));
-  await deployStack(run, { from: "checkout" }, { pulumiUp: { up } });
+  const { controlPlane } = config;
+  const skipsHosts = controlPlane.mode === "kubeadm" && hostStepArgs(controlPlane.ssh).defersChanges === true;
+  if (skipsHosts) await checkDeferredSteps(run);
+  await deployStack(
+    { ...run, ...(skipsHosts && { offNodes: offNodesOf(controlPlane, run.log) }) },
+    { from: "checkout" },
+    { pulumiUp: { up } },
+  );
 }
 
 /** Before edition 4, Pulumi's own commands deployed what a stack's name alone made mandatory. */

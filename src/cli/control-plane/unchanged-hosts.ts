@@ -1,4 +1,4 @@
-import type { Config } from "../../config/parse.ts";
+import { isDeepStrictEqual } from "node:util";
 import { ownKubeconfig } from "../../engine/kubernetes/cluster-access.ts";
 import { type Kubectl, systemNamespace } from "../../engine/kubernetes/kubectl.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
@@ -7,9 +7,22 @@ import { readCiKubeconfig } from "../../engine/kubernetes/ci-kubeconfig.ts";
 import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { hostStepReferences, planControlPlane } from "../../plan/control-plane/index.ts";
 import { hostScripts } from "../../plan/control-plane/steps/index.ts";
-import { contentHash, formatProblem, mapOf, type Problem, valueAt, withoutKeys } from "../../plan/util/index.ts";
+import {
+  attempt,
+  contentHash,
+  formatProblem,
+  list,
+  mapOf,
+  type Problem,
+  valueAt,
+  withoutKeys,
+} from "../../plan/util/index.ts";
+import { lacksSshAgent } from "../../program/host-step-args.ts";
 import { openStackCluster } from "../open-cluster.ts";
 import { engineOf, ignoreOutage, lacksKubeconfig } from "../open-engine.ts";
+import { withoutSecrets } from "../releases/release-secrets.ts";
+import { listReleases } from "../releases/release-store.ts";
+import { parseRelease, type Sections } from "../releases/release.ts";
 import type { Run } from "../run.ts";
 import { reachCluster } from "../secrets/stack-store.ts";
 import { refuseOtherStacks } from "./other-stacks.ts";
@@ -21,10 +34,18 @@ import { Interrupted } from "../../system/errors.ts";
 const recordName = "quorum-hosts";
 const format = "1";
 
-function stepsHash({ controlPlane: settings, images }: Config): string | undefined {
+function stepsHash(of: Stack): string | undefined {
+  const { controlPlane: settings, images, owner } = of.config();
   if (settings.mode !== "kubeadm") return undefined;
   const plan = planControlPlane(settings);
-  const steps = hostScripts({ settings, plan, mirror: images.mirror, images: hostStepReferences(settings, images) });
+  const stack = { name: of.name, owner };
+  const steps = hostScripts({
+    settings,
+    plan,
+    stack,
+    mirror: images.mirror,
+    images: hostStepReferences(settings, images),
+  });
   return contentHash(
     Object.fromEntries(steps.map(({ name, host, ...scripts }) => [name, JSON.stringify([host.name, scripts])])),
   );
@@ -37,12 +58,12 @@ const recordedHash = async (kubectl: Kubectl): Promise<unknown> =>
 export async function areHostStepsRecorded(run: Run): Promise<boolean> {
   if (lacksKubeconfig(run) || run.engine?.isUnchecked === true) return false;
   const { kubectl } = await openStackCluster(run.stack);
-  return (await recordedHash(kubectl).catch(ignoreOutage)) === stepsHash(run.stack.config());
+  return (await recordedHash(kubectl).catch(ignoreOutage)) === stepsHash(run.stack);
 }
 
 /** Records in the cluster that the hosts have run the steps of the stack. Without the record, the next deployment only needs SSH again. */
 export async function recordHostSteps(run: Run): Promise<void> {
-  const steps = stepsHash(run.stack.config());
+  const steps = stepsHash(run.stack);
   if (steps === undefined || run.offNodes !== undefined || run.options.targets !== undefined || lacksKubeconfig(run))
     return;
   try {
@@ -58,11 +79,64 @@ export async function recordHostSteps(run: Run): Promise<void> {
   }
 }
 
+/** The values of a stack file on which host steps depend. */
+function hostInputs(sections: Sections): object {
+  const [controlPlane, images] = [mapOf(sections["quorum:controlPlane"]), mapOf(sections["quorum:images"])];
+  const hasPage = valueAt(sections, ["quorum:monitoring", "dashboards", "enabled"]) === true;
+  return {
+    ...withoutKeys(controlPlane, "ssh"),
+    etcd: withoutKeys(mapOf(controlPlane["etcd"]), "backup", "maintenance", "drill"),
+    edition: Number(sections["quorum:edition"] ?? 1),
+    mirror: images["mirror"],
+    hasRegistry: images["registry"] === undefined && (hasPage || Object.keys(mapOf(images["builds"])).length > 0),
+    hasMetallb: sections["quorum:loadBalancer"] !== undefined,
+  };
+}
+
 /**
- * Lets a run go on without the hosts, if it cannot log in to all of them and none of their steps has changed. If it can, the hosts are
- * compared and repaired as usual. With the credentials of CI, no login is tried.
+ * How a stack's steps relate to those that its hosts have run. They are `pending` if only the version of quorum has changed them: the stack
+ * file says the same about the hosts as the last release. They are `unknown` without a record or a release.
  */
-export async function skipUnchangedHosts(run: Run): Promise<Run> {
+async function compareSteps(stack: Stack, isDirect: boolean): Promise<"same" | "pending" | "changed" | "unknown"> {
+  const { kubectl, config } = await openStackCluster(stack);
+  const recorded = await recordedHash(kubectl);
+  if (recorded === stepsHash(stack)) return "same";
+  if (recorded === undefined) return "unknown";
+  const last = (await listReleases(kubectl, { stack: stack.name, owner: config.owner }))
+    .flatMap((object) => attempt(() => parseRelease(object)) ?? [])
+    // Only the direct engine has run all host steps before it starts a release.
+    .find(({ result }) => result === "deployed" || (isDirect && result !== "partial"));
+  if (last === undefined) return "unknown";
+  return isDeepStrictEqual(hostInputs(last.config), hostInputs(withoutSecrets(stack.sections())))
+    ? "pending"
+    : "changed";
+}
+
+const pendingWarning = (stack: string, { hosts }: OperationSettings["controlPlane"]): string =>
+  `warning: host steps that this version of quorum changes are pending on ${list(Object.keys(hosts))} (see docs/upgrading.md), and this run skips them; run npx quorum up --stack ${stack} once on a machine with SSH access`;
+
+/** For Pulumi's own commands, whose program has deferred all changes of host steps. @throws if the stack file needs one of them */
+export async function checkDeferredSteps({ stack, log }: Run): Promise<void> {
+  const { controlPlane } = stack.config();
+  const steps = await compareSteps(stack, false).catch(ignoreOutage);
+  if (controlPlane.mode !== "kubeadm" || steps === "same") return;
+  const fix = "deploy once with an SSH agent that has their key";
+  if (steps === "changed") throw new Error(`the stack file changes the hosts, but SSH_AUTH_SOCK is not set; ${fix}`);
+  log(
+    steps === "pending"
+      ? pendingWarning(stack.name, controlPlane)
+      : `warning: changes of the hosts are skipped; ${fix}`,
+  );
+}
+
+/**
+ * Lets a run go on without the hosts, if it cannot log in to all of them and the stack file changes none of their steps. If it can, the
+ * hosts are compared and repaired as usual. With the credentials of CI, a login is only tried for steps that have changed.
+ *
+ * @param isUp false for a rollback or a new secret, which leave pending steps to the next `up`
+ * @throws if a host runs another stack
+ */
+export async function skipUnchangedHosts(run: Run, isUp = true): Promise<Run> {
   const { stack, log } = run;
   if (stack.config().controlPlane.mode !== "kubeadm") return run;
   const { controlPlane, owner } = stack.config({ secrets: "available" });
@@ -72,22 +146,29 @@ export async function skipUnchangedHosts(run: Run): Promise<Run> {
   if (problems !== undefined && problems.length < Object.keys(controlPlane.hosts).length)
     await refuseOtherStacks(controlPlane, { name: stack.name, owner });
   const withHosts = { ...run, loginProblems: problems };
-  if ((!isCi && failures.length === 0) || !(await reachCluster(run))) return withHosts;
+  const hasLogins = !isCi && failures.length === 0;
+  if ((hasLogins && isUp) || !(await reachCluster(run))) return withHosts;
   const isDirect = (await engineOf(run)).engine === "direct";
-  const { kubectl } = await openStackCluster(stack);
-  const isUnchanged = await recordedHash(kubectl).then((hash) => hash === stepsHash(stack.config()), ignoreOutage);
-  if (isUnchanged === false && isDirect)
-    log("up needs SSH to all hosts, as the stack file or this version of quorum has steps that they have not run");
-  if (isUnchanged !== true) return withHosts;
+  const steps = await compareSteps(stack, isDirect).catch(ignoreOutage);
+  const defersHostSteps = steps === "pending";
+  if (hasLogins && !defersHostSteps) return withHosts;
+  if ((steps === "changed" || steps === "unknown") && isDirect)
+    log("up needs SSH to all hosts, as the stack has steps that they have not run");
+  if (steps !== "same" && !defersHostSteps) return withHosts;
   // The Pulumi CLI may have a key that is not known here.
+  const hasHiddenKey = !isDirect && !isCi && controlPlane.ssh.privateKey?.startsWith("unset:") === true;
+  if (defersHostSteps && isUp && (hasHiddenKey || (isCi && (await canCiLogIn(controlPlane))))) return withHosts;
   if (isDirect) for (const failure of failures) log(`warning: ${failure}`);
-  log("no host step has changed, so the hosts are skipped");
+  log(
+    defersHostSteps ? pendingWarning(stack.name, controlPlane) : "no host step has changed, so the hosts are skipped",
+  );
+  const { kubectl } = await openStackCluster(stack);
   const offNodes = offNodesOf(controlPlane, log);
   for (const name of await offNodes.read(kubectl))
     log(
       `warning: host ${name} is off; start it, or if it is lost or reinstalled, run npx quorum control-plane replace ${name} --stack ${stack.name}`,
     );
-  return { ...run, offNodes, stack: isDirect ? withoutSshKey(stack) : stack };
+  return { ...run, offNodes, defersHostSteps, stack: isDirect ? withoutSshKey(stack) : stack };
 }
 
 export function offNodesOf(controlPlane: OperationSettings["controlPlane"], log: Run["log"]): OffNodes {
@@ -111,6 +192,9 @@ async function tryLogins(controlPlane: OperationSettings["controlPlane"]): Promi
     return { failures: [(error as Error).message] };
   }
 }
+
+const canCiLogIn = async (controlPlane: OperationSettings["controlPlane"]): Promise<boolean> =>
+  !lacksSshAgent(controlPlane.ssh) && (await tryLogins(controlPlane)).failures.length === 0;
 
 /** The program would refuse a missing key, although no step uses it. */
 function withoutSshKey(stack: Stack): Stack {

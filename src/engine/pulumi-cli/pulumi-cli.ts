@@ -21,6 +21,7 @@ import type { Registration } from "../runtime/registration.ts";
 import { evaluate, openCluster, reportHiddenSecrets } from "../session/session.ts";
 import type { Target } from "../targets.ts";
 import { type CheckedStack, checkStack } from "./check-stack.ts";
+import { openHostSteps } from "./host-steps.ts";
 import { type ImportFile, createImportFile, withProgramInputs } from "./import-file.ts";
 import { refuseProtectedRemovals } from "./protected-resources.ts";
 import { expectSuccess, failureOf, type OnStack, openCliStack, type PulumiSettings } from "./pulumi-stack.ts";
@@ -112,11 +113,12 @@ const show = async (onStack: OnStack, args: readonly string[]): Promise<void> =>
   expectSuccess(args[0] ?? "", await onStack(args, { inherit: true }));
 
 async function previewWith(
-  onStack: OnStack,
+  cli: OnStack,
   settings: PulumiSettings,
   { json, targets, expectsNoChange }: { json: boolean; targets: readonly Target[]; expectsNoChange: boolean },
 ): Promise<void> {
-  const [state, session] = [await exportState(onStack, "--show-secrets"), await settings.session()];
+  const [state, session] = [await exportState(cli, "--show-secrets"), await settings.session()];
+  const { onStack } = openHostSteps(cli, readPulumiState(state), settings);
   const access = accessOf(readPulumiState(state), settings);
   const checked = await checkStack(
     { ...session, targets },
@@ -148,13 +150,14 @@ async function previewWith(
 }
 
 async function upWith(
-  onStack: OnStack,
+  cli: OnStack,
   settings: PulumiSettings,
   targets: readonly Target[],
   { mirrorImages, beforeHostSteps, onRollout }: Partial<UpOptions>,
 ): Promise<Outputs> {
-  const exported = await exportState(onStack, "--show-secrets");
+  const exported = await exportState(cli, "--show-secrets");
   const state = readPulumiState(exported);
+  const { onStack, runOwnSteps } = openHostSteps(cli, state, settings);
   const session = { ...(await settings.session()), targets };
   // The hosts of a stack that the direct engine has created have its kubeconfig.
   const access =
@@ -181,7 +184,10 @@ async function upWith(
   );
   reportReruns(settings, checked);
   await mirrorImages?.();
-  if (targets.length === 0) await beforeHostSteps?.();
+  if (targets.length === 0) {
+    await beforeHostSteps?.();
+    await runOwnSteps();
+  }
 
   const key = await settings.sshKey?.();
   const updated = key === undefined ? withAccess(exported, settings) : withSshKey(exported, key);

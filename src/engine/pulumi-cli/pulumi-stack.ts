@@ -30,6 +30,10 @@ export interface PulumiSettings {
   readonly session: () => Promise<Session>;
   /** The user's own key for the hosts, which `up` puts into the state. @default the state's key stays */
   readonly sshKey?: () => Promise<string | undefined>;
+  /** Whether changed host steps wait for a later run. @default false */
+  readonly defersHostSteps?: boolean | undefined;
+  /** For a stack with `ssh.agent`: finds out whether a login needs more than the agent. */
+  readonly needsSshConfig?: (() => Promise<boolean>) | undefined;
   /** Called after each `up` with all images that the stack builds, as the CLI does not report which are new. @default none */
   readonly pushed?: (image: PushedImage) => Promise<void>;
   readonly confirm?: Session["confirm"];

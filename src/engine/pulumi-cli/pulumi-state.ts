@@ -45,6 +45,9 @@ export function parseState(exported: string) {
 
 const stepType = "command:remote:Command";
 
+const isHostStep = ({ type, parent = "" }: StateResource): boolean =>
+  type === stepType && parent.includes("quorum:control-plane:ControlPlane::");
+
 /**
  * Replaces the script of a reverted step in the state. The program's script differs from it, so the next run executes
  * the step, as an update: a replacement would start as on a new machine.
@@ -74,6 +77,7 @@ export interface PulumiState {
    * cluster was restored to an earlier state.
    */
   readonly isStale: boolean;
+  readonly hasHostSteps: boolean;
   readonly kubeconfig: string | undefined;
   readonly context: string | undefined;
   readonly images: readonly BuiltImage[];
@@ -85,6 +89,7 @@ export function readPulumiState(exported: string): PulumiState {
   return {
     isEmpty: resources.every(({ type }) => type === "pulumi:pulumi:Stack"),
     isStale: isInterrupted || resources.some(({ inputs }) => inputs?.["update"] === undoneAndStale),
+    hasHostSteps: resources.some(isHostStep),
     kubeconfig: plainText(provider?.inputs?.["kubeconfig"]),
     context: plainText(provider?.inputs?.["context"]),
     images: resources.flatMap(readImage),
@@ -150,9 +155,9 @@ interface Connection {
  */
 export function withSshKey(exported: string, privateKey: string): object | undefined {
   const { resources, withResources } = parseState(exported);
-  const isIntended = ({ type, parent = "", inputs }: StateResource) => {
-    if (type !== stepType || !parent.includes("quorum:control-plane:ControlPlane::")) return false;
-    const stored = plainText((plain(inputs?.["connection"]) as Connection | undefined)?.privateKey);
+  const isIntended = (resource: StateResource) => {
+    if (!isHostStep(resource)) return false;
+    const stored = plainText((plain(resource.inputs?.["connection"]) as Connection | undefined)?.privateKey);
     return stored !== undefined && stored !== privateKey;
   };
   if (!resources.some(isIntended)) return undefined;

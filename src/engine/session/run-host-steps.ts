@@ -1,4 +1,5 @@
 import { offline } from "../../config/offline.ts";
+import { kubeconfigStep } from "../../plan/control-plane/steps/index.ts";
 import { takeLock } from "../../system/lock.ts";
 import { HostStepProvider, isControlPlaneStep } from "../hosts/host-step.ts";
 import { Ssh } from "../hosts/ssh.ts";
@@ -9,17 +10,26 @@ import { evaluateWith, type Session } from "./session.ts";
 /**
  * Runs the pending steps of the control plane, and changes no image and no object. The steps are idempotent, so this also serves a stack of
  * the Pulumi CLI, which repeats those that its state lacks.
+ *
+ * @returns the content of the kubeconfig
  */
-export async function runHostSteps(session: Session): Promise<void> {
+export async function runHostSteps(session: Session): Promise<string | undefined> {
   const { workspace, config, program, log } = session;
   using _lock = takeLock(workspace, config.stack);
   using ssh = new Ssh(workspace);
   const steps = new HostStepProvider({ workspace, ssh, purpose: "up", log });
+  let kubeconfig: string | undefined;
   const providers: ResourceProviders = {
     ...placeholderProviders,
-    hostStep: (step) => (isControlPlaneStep(step) ? steps.make(step) : placeholderProviders.hostStep(step)),
+    hostStep: async (step) => {
+      if (!isControlPlaneStep(step)) return placeholderProviders.hostStep(step);
+      const outcome = await steps.make(step);
+      if (step.name === `control-plane-${kubeconfigStep}`) kubeconfig = outcome.outputs["stdout"] as string;
+      return outcome;
+    },
   };
   const ignore = (): void => undefined;
   await evaluateWith({ program, config: offline(config), log: ignore, skip: ignore }, providers, true);
   steps.finishTasks();
+  return kubeconfig;
 }

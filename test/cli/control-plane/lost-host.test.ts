@@ -179,6 +179,22 @@ test("CI deploys with its kubeconfig, without SSH and without the file of the ke
   expect([version(), scripts]).toEqual(["2", []]);
 });
 
+test("steps that only a newer quorum changes wait for an up with SSH, while CI deploys and rolls back", async () => {
+  const { run, scripts, version, change, find, world } = await withoutFirstHost();
+  const { root } = await run("credentials create deploy --out ci.kubeconfig", 0);
+  const env = { KUBECONFIG: join(root, "ci.kubeconfig"), SSH_AUTH_SOCK: "" };
+  change("configmap", "quorum-hosts", { data: { steps: "earlier" } });
+  const recorded = () => valueAt(find("configmap", "quorum-hosts"), ["data", "steps"]);
+  expect((await run("up", 0, { version: "2", env })).text).toMatch(/pending on a, b and c.*npx quorum up --stack live/);
+  expect([version(), scripts]).toEqual(["2", []]);
+  await run("rollback", 0, { version: "2", env });
+  expect([version(), scripts, recorded()]).toEqual(["1", [], "earlier"]);
+  world.isOff = false;
+  expect((await run("rollback 2", 0)).text).toContain("pending");
+  expect((await run("up", 0)).text).not.toContain("pending");
+  expect(recorded()).not.toBe("earlier");
+});
+
 const replace = "control-plane replace a";
 const moved = { controlPlane: { hosts: { ...hosts, a: { address: "192.0.2.21" } } } };
 

@@ -36,6 +36,15 @@ describe("an existing control plane", () => {
 });
 
 describe("a kubeadm control plane", () => {
+  it("keeps the scripts of the state while their changes are deferred", async () => {
+    const recording = await make({ mode: "kubeadm", ssh, ...three, defersChanges: true });
+    expect(recording.get("cp-h0-prepare").ignoreChanges).toEqual(["create", "update"]);
+  });
+
+  it("declares no step if they are run outside Pulumi", async () => {
+    expect(steps(await make({ mode: "kubeadm", ssh, ...three, existingKubeconfig: "kind: Config" }))).toEqual([]);
+  });
+
   it("has the defaults of a stack file", async () => {
     const required = { kubernetesVersion: "1.37.2", clusterName: "test", hosts: { a: worker } };
     const { controlPlane } = sections;
