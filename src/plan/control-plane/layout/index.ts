@@ -17,7 +17,7 @@ export { nodeSeconds, waitForKubeadmLines } from "./host-waits.ts";
 export * from "./host-settings.ts";
 export { layoutProblems } from "./layout-checks.ts";
 export { type Loss, lossesOf, type Placement } from "./failure-impact.ts";
-export { cniConflist, cniFile, networkFile, vxlanPort, wireguard } from "./pod-network.ts";
+export { catchAllRule, cniConflist, cniFile, networkFile, vxlanPort, wireguard } from "./pod-network.ts";
 export type * from "./planned.ts";
 export { releaseProblems } from "./release-checks.ts";
 export * from "./requirements.ts";

@@ -1,7 +1,9 @@
 import type { PlannedHost } from "./planned.ts";
-import { lines } from "../../util/index.ts";
+import { lines, shellText } from "../../util/index.ts";
 
 export const cniFile = "/etc/cni/net.d/10-quorum.conflist";
+/** Matches a line of `iptables -S` that rejects or drops every packet. */
+export const catchAllRule = '^-A [A-Z]+ (-m comment --comment ("[^"]*"|[^ ]+) )?-j (REJECT|DROP)( |$)';
 /** UDP port of flannel's packets between hosts. */
 export const vxlanPort = 8472;
 /** The port is not WireGuard's usual one, which an administrator's VPN may have. The key is outside the directories of backups. */
@@ -36,8 +38,6 @@ export function cniConflist(host: PlannedHost): string {
  * @see https://www.freedesktop.org/software/systemd/man/latest/networkd.conf.html ManageForeignRoutes
  */
 export function networkFile(host: PlannedHost, hosts: readonly PlannedHost[], podSubnet: string): string {
-  const ensure = (table: string, rule: string) =>
-    `iptables -w -t ${table} -C ${rule} 2>/dev/null || iptables -w -t ${table} -A ${rule}`;
   const routes = hosts
     .filter((other) => other.name !== host.name && other.podSubnet !== undefined)
     .map((other) => `route replace ${other.podSubnet ?? ""} via ${other.address}`);
@@ -47,9 +47,7 @@ export function networkFile(host: PlannedHost, hosts: readonly PlannedHost[], po
     ...(routes.length === 0
       ? []
       : ["routes() {", "  ip -force -batch - <<ROUTES", ...routes, "ROUTES", "}", `routes || [ "\${1:-}" = watch ]`]),
-    ensure("nat", `POSTROUTING -s ${podSubnet} ! -d ${podSubnet} -j MASQUERADE`),
-    ensure("filter", `FORWARD -s ${podSubnet} -j ACCEPT`),
-    ensure("filter", `FORWARD -d ${podSubnet} -j ACCEPT`),
+    shellText("hosts/pod-rules.sh", { podSubnet, catchAllRule }),
     ...(routes.length === 0
       ? []
       : [
