@@ -3,8 +3,10 @@
 own_stack=@stack@
 ## One without an owner is recognized by its name alone, which is not enough for a new stack.
 is_own_stack() { case $1 in */*) [ "$1" = "$own_stack" ] ;; *) [ @isNew@ = false ] && [ "$1" = "${own_stack%/*}" ] ;; esac; }
+## Other distributions of Kubernetes keep their files elsewhere.
+has_kubelet() { ss -Hltnp 'sport = :10250' 2>/dev/null | grep -qE 'kubelet|k3s|kubelite'; }
 if [ ! -e @hostFolder@/cluster ]; then
-  if [ -e /etc/kubernetes/admin.conf ] || [ -e /etc/kubernetes/kubelet.conf ] || ss -Hltnp 'sport = :10250' 2>/dev/null | grep -qE 'kubelet|k3s|kubelite'; then
+  if [ -e /etc/kubernetes/admin.conf ] || [ -e /etc/kubernetes/kubelet.conf ] || { [ -n "$own_stack" ] && has_kubelet; }; then
     fail "@host@ belongs to a Kubernetes cluster that quorum did not create; use another server, or deploy to that cluster with a stack of 'npx quorum new STACK --context NAME'"
   fi
 else

@@ -15,6 +15,7 @@ import {
 } from "../../plan/control-plane/steps/index.ts";
 import { lines, oneProblem, refuse } from "../../plan/util/index.ts";
 import { lastLines } from "../../system/process.ts";
+import { checkPorts } from "./closed-ports.ts";
 import { addressOf, type OperationSettings, runOn } from "./run-operation.ts";
 
 type Hosts = Pick<ControlPlanePlan, "hosts" | "etcdHosts">;
@@ -53,6 +54,8 @@ export async function refuseUnfitHosts(
     const context = { settings: settings.controlPlane, plan };
     const results = await onAllHosts(settings, plan, (host) => preflightScript(context, host, needs));
     for (const warning of results.flatMap(({ stderr }) => stderr.match(/^warning: .*/gm) ?? [])) settings.log(warning);
+    if (needs !== undefined && results.every(({ stdout }) => /^new host$/m.test(stdout)))
+      await checkPorts(settings, plan, needs);
   } catch (error) {
     if (!(error instanceof SshLoginError)) throw error;
   }

@@ -1,24 +1,26 @@
 import dns from "node:dns/promises";
+import { isIPv4, isIPv6 } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { notedOwner, ownerKey } from "../../config/owner-note.ts";
-import { parseConfig } from "../../config/parse.ts";
+import { type Config, parseConfig } from "../../config/parse.ts";
 import { newestEdition } from "../../config/schema/editions.ts";
-import { type HostAddress, Ssh, SshLoginError } from "../../engine/hosts/ssh.ts";
+import { Ssh, SshLoginError } from "../../engine/hosts/ssh.ts";
+import { rememberRoutes, type SshRoute } from "../../engine/hosts/ssh-routes.ts";
 import { readProjectFile } from "../../engine/stack-file/entry-point.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { type ClusterChoice, withCluster } from "../../import/stack/cluster-choice.ts";
 import { parseDomains } from "../../import/stack/domains.ts";
 import { type Server, serversSection } from "../../import/stack/servers.ts";
 import { planControlPlane } from "../../plan/control-plane/index.ts";
-import { oneProblem, type Problem, refuse, valueAt } from "../../plan/util/index.ts";
+import { InputError, oneProblem, type Problem, problemAt, refuse, valueAt } from "../../plan/util/index.ts";
 import { inTemporaryDirectory } from "../../system/files.ts";
 import { describeHost } from "../control-plane/describe-host.ts";
 import { refuseOtherStacks } from "../control-plane/other-stacks.ts";
 import { hostNeeds, refuseUnfitHosts } from "../control-plane/prepare-hosts.ts";
 import type { Options } from "../options/options.ts";
 import type { Log } from "../output.ts";
-import { sshTarget } from "./ssh-target.ts";
+import { type SshTarget, sshTarget } from "./ssh-target.ts";
 
 const architectures: Readonly<Record<string, Server["architecture"]>> = { x86_64: "amd64", aarch64: "arm64" };
 
@@ -42,7 +44,7 @@ export async function readServers(
   log: Log,
 ): Promise<ClusterChoice> {
   const domains = parseDomains(domain);
-  const targets = await Promise.all(host.map(async (typed) => ({ typed, login: await sshTarget(typed) })));
+  const targets = await Promise.all(host.map(async (typed) => ({ typed, ...(await sshTarget(typed)) })));
   if (new Set(targets.map(({ login }) => JSON.stringify({ ...login, host: "" }))).size > 1)
     throw new Error(
       `--host is ${host.join(", ")}, but the servers of a stack have one SSH user, port and jump host; use the same for all`,
@@ -50,24 +52,56 @@ export async function readServers(
   // A host key that an earlier attempt has seen must not lock out a server that was reinstalled since.
   const found = await inTemporaryDirectory(join(tmpdir(), "quorum-servers-"), async (stateDir) => {
     using ssh = new Ssh({ ...workspace, stateDir });
-    return await Promise.all(targets.map(({ typed, login }) => readServer(ssh, typed, login)));
+    for (const target of targets)
+      rememberRoutes({ ...workspace, stateDir }, target.login.host, routesTo(target.login.host, target).toReversed());
+    return await Promise.all(targets.map((target) => readServer(ssh, target.typed, target)));
   });
   refuse(`stack ${stack}`, found.filter((result) => Array.isArray(result)).flat());
   const servers = found.flatMap((result) => (Array.isArray(result) ? [] : [result]));
   const section = serversSection(`${String(readProjectFile(workspace).name)}-${stack}`, servers);
   const platforms = [...new Set(servers.map(({ architecture }) => `linux/${architecture}`))];
   const choice = { context: "", controlPlane: section, registry, hasRegistry: true, platforms, domains };
-  const config = parseConfig({ edition: newestEdition, ...withCluster({}, choice) });
+  const config = parseChoice(stack, choice, host);
   const { controlPlane } = config;
   if (controlPlane.mode !== "kubeadm") return choice;
   const written = valueAt(readProjectFile(workspace), ["config", ownerKey]);
   const owner = typeof written === "string" ? written : notedOwner(workspace.root);
   await refuseOtherStacks(controlPlane, { name: stack, owner }, true);
-  await refuseUnfitHosts({ workspace, controlPlane, log }, planControlPlane(controlPlane), hostNeeds(config));
+  const needs = { ...hostNeeds(config), isNewStack: true };
+  await refuseUnfitHosts({ workspace, controlPlane, log }, planControlPlane(controlPlane), needs);
   return choice;
 }
 
-async function readServer(ssh: Ssh, typed: string, login: HostAddress): Promise<Server | Problem[]> {
+/** @throws with the problems as those of `--host`, as there is no stack file in which to fix them */
+function parseChoice(stack: string, choice: ClusterChoice, hosts: readonly string[]): Config {
+  try {
+    return parseConfig({ edition: newestEdition, ...withCluster({}, choice) });
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    const problems = error.problems.map((problem) => {
+      const { key, value, rule = problem.text } = problem;
+      const [, number, size] = /\.server-(\d+)\.(cpus|memoryMiB|diskGiB)$/.exec(key) ?? [];
+      if (size !== undefined)
+        return problemAt(`--host ${hosts[Number(number) - 1] ?? ""}: its ${size}`, {
+          value,
+          rule,
+          fix: "use a larger server",
+        });
+      const fix = "name one or three servers, and add others to the stack file later";
+      return key === "quorum:controlPlane.hosts" ? problemAt("--host", { value, rule, fix }) : problem;
+    });
+    throw new InputError(`stack ${stack}`, problems);
+  }
+}
+
+/** The alias with the stack file's address and bastion, and then exactly as ssh uses it. */
+function routesTo(address: string, { alias, login }: SshTarget): SshRoute[] {
+  const isSame = login.host === address && login.bastion === undefined;
+  return isSame ? [{ alias }] : [{ alias }, { alias, hostName: login.host }];
+}
+
+async function readServer(ssh: Ssh, typed: string, target: SshTarget): Promise<Server | Problem[]> {
+  const { login } = target;
   const problem = (rule: string, fix: string): Problem[] => oneProblem("--host", { value: typed, rule, fix });
   try {
     const { size, machine, addresses, hostKey } = await describeHost(ssh, login);
@@ -79,8 +113,11 @@ async function readServer(ssh: Ssh, typed: string, login: HostAddress): Promise<
         "it reports no IPv4 address or no size",
         "use a server with IPv4, and Debian 12, Ubuntu 24.04 or later",
       );
-    // Only a jump host may be able to resolve the name.
-    const { address: reachedAt } = await dns.lookup(login.host, { family: 4 }).catch(() => ({ address: login.host }));
+    const { address } = await dns.lookup(login.host, { family: 4 }).catch(() => ({ address: login.host }));
+    // A jump host may be able to resolve the name. One that only a ProxyCommand knows is of no use in a stack file.
+    const isShared = isIPv4(address) || (login.bastion !== undefined && !isIPv6(address));
+    const reachedAt = isShared ? address : (addresses[0] ?? address);
+    rememberRoutes(workspace, reachedAt, routesTo(reachedAt, target));
     return { ...size, login, reachedAt, architecture, addresses, hostKey };
   } catch (error) {
     if (!(error instanceof SshLoginError)) throw error;

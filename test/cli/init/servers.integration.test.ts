@@ -16,8 +16,8 @@ test("an alias is resolved by ssh itself", async () => {
   });
   fakeProgram("ssh", `PATH=\${PATH#*:} exec ssh -F ${root}/config "$@"`);
   const bastion = { host: "192.0.2.1", port: 23, user: "jump" };
-  expect(await sshTarget("shop")).toEqual({ host: "203.0.113.11", port: 2222, user: "debian", bastion });
-  expect(await sshTarget("root@203.0.113.12:24")).toEqual({ host: "203.0.113.12", port: 24, user: "root" });
+  expect((await sshTarget("shop")).login).toEqual({ host: "203.0.113.11", port: 2222, user: "debian", bastion });
+  expect((await sshTarget("root@203.0.113.12:24")).login).toEqual({ host: "203.0.113.12", port: 24, user: "root" });
   await expect(sshTarget("root@2001:db8::1")).rejects.toThrow("[USER@]HOST[:PORT]");
 });
 

@@ -152,6 +152,7 @@ test.each<[string, Response, string]>([
     "let debian use sudo without a password",
   ],
   ["too little memory", description("2 1000000 41100000"), "memoryMiB is 976, but"],
+  ["a small disk", description("2 4007000 7000000"), "; use a larger server\n"],
 ])("%s leaves no stack file", async (_, response, message) => {
   const { code, text, file } = await create(response);
   expect(text).toContain(message);

@@ -220,8 +220,8 @@ describe("members that the user places", () => {
   it("undersized machines, and goals that the disks do not meet, are rejected", () => {
     expect(problemsOf(layout({ a: { memoryMiB: 1024, cpus: 1 } }, stored))).toEqual([
       "quorum:controlPlane.hosts.a.storage is single, but goal storage-redundancy needs redundant storage under etcd; mirror the disk and set it to redundant, or set goal to minimal",
-      "quorum:controlPlane.hosts.a.cpus is 1, but a host with an etcd member needs at least 2, typically 4; use a larger machine, or set role: worker",
-      "quorum:controlPlane.hosts.a.memoryMiB is 1024, but a host with an etcd member needs at least 2048, typically 8192; use a larger machine, or set role: worker",
+      "quorum:controlPlane.hosts.a.cpus is 1, but a host with an etcd member needs at least 2, typically 4; use a larger machine",
+      "quorum:controlPlane.hosts.a.memoryMiB is 1024, but a host with an etcd member needs at least 2048, typically 8192; use a larger machine",
     ]);
   });
 });

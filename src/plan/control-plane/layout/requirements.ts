@@ -113,7 +113,7 @@ export function requirementProblems(
       return oneProblem(`quorum:controlPlane.hosts.${placement.host}.${resource}`, {
         value: has,
         rule: `${partOf(placement)} needs at least ${inputs[resource].least}, typically ${inputs[resource].usual}`,
-        fix: "use a larger machine, or set role: worker",
+        fix: `use a larger machine${placements.length > 1 ? ", or set role: worker" : ""}`,
       });
     });
   });

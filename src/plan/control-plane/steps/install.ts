@@ -19,9 +19,14 @@ const valuesOf = ({ kubernetesVersion: version }: KubeadmSettings, { name, addre
   folder: releaseDirectory(version),
 });
 
-/** Lines that reject a host on which `install` cannot work. */
-export function installCheckLines(settings: KubeadmSettings, host: PlannedHost): string[] {
-  return settings.install === true ? [shellText("hosts/install-check.sh", valuesOf(settings, host))] : [];
+/** Lines that reject a host on which `install` cannot work. @param isNewStack whether there is no stack file to edit yet */
+export function installCheckLines(settings: KubeadmSettings, host: PlannedHost, isNewStack = false): string[] {
+  if (settings.install !== true) return [];
+  const subject = `${isNewStack ? "" : "quorum:controlPlane.install is true, but "}${host.name} (${host.address})`;
+  const otherwise = isNewStack
+    ? ""
+    : `, or remove install, and install containerd with SystemdCgroup = true, the CNI plugins, iptables, and kubeadm, kubelet and kubectl ${settings.kubernetesVersion} yourself`;
+  return [shellText("hosts/install-check.sh", { ...valuesOf(settings, host), subject, otherwise })];
 }
 
 /**

@@ -1,5 +1,6 @@
 import {
   apiPort,
+  catchAllRule,
   cniFile,
   hostDirectory,
   type PlannedHost,
@@ -21,21 +22,37 @@ export interface HostNeeds {
   readonly ports: readonly number[];
   /** Whether a port in use or a full disk is an error. Otherwise it is a warning. */
   readonly refuses: boolean;
+  /** Whether the stack has no file yet, so that no fix can be in one. @default false */
+  readonly isNewStack?: boolean;
 }
 
-/** Changes nothing, and fails if the host cannot be part of the planned cluster. `up` runs it on all hosts before it changes one. */
+/**
+ * Changes nothing, and fails if the host cannot be part of the planned cluster. `up` runs it on all hosts before it changes one. It prints
+ * `new host` on one that has not joined yet.
+ */
 export function preflightScript(context: StepContext, host: PlannedHost, needs?: HostNeeds): string {
   return lines(
     prelude,
-    ...installCheckLines(context.settings, host),
+    ...installCheckLines(context.settings, host, needs?.isNewStack),
     ...pluginCheckLines(context, host),
     ...routerCheckLines(context, host),
     ...networkToolLines(context, host).map((line) => `[ -n "\${installs:-}" ] || ${line}`),
     ufwLines(context, host),
     `[ ! -e ${hostDirectory}/init.done ] && [ ! -e ${hostDirectory}/join.done ] || exit 0`,
+    "echo new host",
+    ...peerRuleLines(context, host),
     ...(host.role === "etcd" ? [] : endpointCheckLines(context, host)),
     ...(host.role === "etcd" || needs === undefined ? [] : [roomCheckLines(host, needs)]),
   );
+}
+
+/** quorum opens no port of another firewall to other machines. Hosts may also be allowed by their subnet, so this is only a warning. */
+function peerRuleLines({ plan }: StepContext, { name, address }: PlannedHost): string[] {
+  const others = [...plan.hosts, ...plan.etcdHosts].flatMap((host) => (host.name === name ? [] : host.address));
+  if (others.length === 0) return [];
+  return [
+    `! iptables -w -S INPUT 2>/dev/null | grep -qE '${catchAllRule}' || echo "warning: the chain INPUT of ${name} (${address}) rejects all that it does not list; unless it lists the other hosts, run 'iptables -I INPUT -s ${others.join()} -j ACCEPT' there, keep that rule for the next boot, and allow ${address} on the others" >&2`,
+  ];
 }
 
 function roomCheckLines({ name, address }: PlannedHost, { ports, refuses }: HostNeeds): string {
