@@ -1,10 +1,11 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import {
-  secretStoreEntry,
-  secretStoreInBackup,
   backupMountPath,
   type ClaimBackup,
+  drillLabel,
+  secretStoreEntry,
+  secretStoreInBackup,
 } from "../../src/plan/platform/index.ts";
 import { podTolerations } from "../../src/plan/services/index.ts";
 import { claimSpec } from "./data-volume.ts";
@@ -60,11 +61,30 @@ export function backupPod(given: BackupPodArgs, dataPath = backupMountPath): Scr
 
 /** A pod that restores the latest snapshot into a scratch volume. */
 export function drillPod(given: BackupPodArgs, dataPath = backupMountPath): ScriptPod {
-  const source = scratchVolume(given, given.args.drill?.className);
-  const base = scriptPod(given, { name: "data", mountPath: dataPath, source }, { MODE: "drill" });
+  const { className, allowPartial = false, mayOverlap = false } = given.args.drill ?? {};
+  const source = scratchVolume(given, className);
+  const variables = { MODE: "drill", ALLOW_PARTIAL: allowPartial ? "yes" : "no" };
+  const base = scriptPod(given, { name: "data", mountPath: dataPath, source }, variables);
   const { nodeSelector = {} } = given.backup;
-  return { ...base, pod: { ...base.pod, ...(Object.keys(nodeSelector).length > 0 && { nodeSelector }) } };
+  const placement = {
+    ...(Object.keys(nodeSelector).length > 0 && { nodeSelector }),
+    ...(!mayOverlap && { affinity: oneDrillPerNode }),
+  };
+  return { ...base, pod: { ...base.pod, ...placement } };
 }
+
+/** Each drill measures the free space for itself, so it waits for any other on its node, also for those of other stacks. */
+const oneDrillPerNode: k8s.types.input.core.v1.Affinity = {
+  podAntiAffinity: {
+    requiredDuringSchedulingIgnoredDuringExecution: [
+      {
+        topologyKey: "kubernetes.io/hostname",
+        labelSelector: { matchLabels: { [drillLabel]: "true" } },
+        namespaceSelector: { matchExpressions: [{ key: "kubernetes.io/metadata.name", operator: "Exists" }] },
+      },
+    ],
+  },
+};
 
 function scriptPod(given: BackupPodArgs, data: Mounted, variables: Readonly<Record<string, string>>): ScriptPod {
   const { args, backup, script, secret } = given;

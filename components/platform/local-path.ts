@@ -25,6 +25,8 @@ export interface LocalPathArgs {
 
 const namespaceName = "local-path-storage";
 const appLabels = { app: "local-path-provisioner" };
+/** Only the provisioner and its helper can delete the volumes that fill a disk. */
+const tolerations = [{ key: "node.kubernetes.io/disk-pressure", operator: "Exists", effect: "NoSchedule" }];
 /** Seconds that a stopping provisioner continues to delete released volumes; creating or deleting one takes about five. */
 const releaseSeconds = 20;
 
@@ -131,7 +133,7 @@ function provisionerConfig(args: LocalPathArgs): Record<string, pulumi.Input<str
     metadata: { name: "helper-pod" },
     spec: {
       priorityClassName: "system-node-critical",
-      tolerations: [{ key: "node.kubernetes.io/disk-pressure", operator: "Exists", effect: "NoSchedule" }],
+      tolerations,
       containers: [{ name: "helper-pod", image: args.helperImage, imagePullPolicy: "IfNotPresent" }],
     },
   };
@@ -156,6 +158,9 @@ function provisionerSpec(
       metadata: { labels: appLabels },
       spec: {
         serviceAccountName: account,
+        // The kubelet evicts no critical pod.
+        priorityClassName: "system-cluster-critical",
+        tolerations,
         securityContext: restrictedPod(),
         terminationGracePeriodSeconds: releaseSeconds + 10,
         containers: [

@@ -6,8 +6,10 @@ import {
   databaseScript,
   dataVolumesAnnotation,
   type Drill,
+  drillLabel,
   drillOf,
   type DrillSettings,
+  endedDrillSeconds,
   lostBackupsExitCode,
   newVolumeExitCode,
   volumeBackupName,
@@ -63,9 +65,6 @@ const podFailurePolicy = {
   rules: [{ action: "FailJob", onExitCodes: { operator: "In", values: [newVolumeExitCode, lostBackupsExitCode] } }],
 };
 
-/** How long the pod of a failed drill is kept with its log, and so its volume. */
-const failedDrillSeconds = 3 * 86_400;
-
 /**
  * Backups of volumes with restic: encrypted, stored outside the cluster, and checked before an older one is deleted. Databases are dumped.
  *
@@ -108,17 +107,22 @@ export class VolumeBackup extends pulumi.ComponentResource {
           ? restorePod(given, backup.dump, server)
           : { pod: drillPod(given) };
         const annotations = { [dataVolumesAnnotation]: pulumi.jsonStringify(dataVolumes) };
+        const { labels, ...identity } = jobMetadata(backup, drill, namespace);
         partCronJob(
           `${name}-${drill.job}`,
           {
             ...common,
-            metadata: { ...jobMetadata(backup, drill, namespace), ...(dataVolumes.length > 0 && { annotations }) },
+            metadata: {
+              ...identity,
+              labels: { ...labels, [drillLabel]: "true" },
+              ...(dataVolumes.length > 0 && { annotations }),
+            },
             schedule: drill.schedule,
             ...((drill.suspended || backup.isPaused === true) && { suspend: true }),
             // A scratch volume exists as long as its pod does.
             successfulJobsHistoryLimit: 0,
             failedJobsHistoryLimit: 1,
-            job: { backoffLimit: 0, activeDeadlineSeconds, ttlSecondsAfterFinished: failedDrillSeconds },
+            job: { backoffLimit: 0, activeDeadlineSeconds, ttlSecondsAfterFinished: endedDrillSeconds },
             pod: partPod(account, pod),
           },
           parent,

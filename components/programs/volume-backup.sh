@@ -176,7 +176,8 @@ back_up_files() {
 back_up_dump() {
   trap 'sh "$0" release' EXIT
   trap 'exit 143' TERM INT
-  snapshot "$VOLUME_TAG,dump,database=$DATABASE" --stdin-filename dump --stdin-from-command -- sh "$0" dump &
+  kib=$(du -sk "$data" 2>/dev/null | cut -f 1)
+  snapshot "$VOLUME_TAG,dump,database=$DATABASE${kib:+,kib=$kib}" --stdin-filename dump --stdin-from-command -- sh "$0" dump &
   wait $! || return $?
   trap - EXIT TERM INT
 }
@@ -305,21 +306,25 @@ restore() {
   id=$(tag "$(latest)" volume)
   [ -n "$id" ] || id=$(cat /proc/sys/kernel/random/uuid)
   RESTIC_REPOSITORY=$source
+  [ "$MODE" != drill ] || { measure; free_on_exit; }
   echo "$SNAPSHOT" >"$marker"
   empty_volume
-  say "restoring snapshot $(field "$chosen" short_id) of $(time_of "$chosen") UTC"
-  if [ -z "$engine" ]; then
-    restic restore "$(field "$chosen" id)" --target "$data" --verify --no-lock ||
+  is_partial || say "restoring snapshot $(field "$chosen" short_id) of $(time_of "$chosen") UTC"
+  if [ -z "$engine" ] && ! is_partial; then
+    watching_disk restic restore "$(field "$chosen" id)" --target "$data" --verify --no-lock ||
       fail 1 "the restore failed, so the volume is incomplete; fix the cause and run it again"
-    say "the restored files match the snapshot"
+    is_partial || say "the restored files match the snapshot"
   fi
   if [ -z "${DATABASE:-}" ]; then
+    ! is_partial || end_partial
     finish_restore
     report null
   else
     printf '%s\n' "$chosen" "$id" "${source##*/}" >"$work/chosen"
     # Some servers initialize only an empty directory; the next container marks the volume again.
     [ -z "$engine" ] || [ "${NEEDS_EMPTY_VOLUME:-yes}" = no ] || rm "$marker"
+    ! is_partial || rm -f "$marker"
+    trap - EXIT
   fi
 }
 
@@ -330,17 +335,28 @@ copy_restic() {
   [ ! -e /etc/ssl/certs/ca-certificates.crt ] || cp /etc/ssl/certs/ca-certificates.crt "$work/ca.crt"
 }
 
+## $1: the database's function that reads the dump
+load_dump() {
+  rm -f "$work/whole"
+  # The shell has no pipefail, and a client takes a cut dump for a whole one.
+  { restic dump --no-lock "$(field "$chosen" id)" dump && touch "$work/whole"; } | sh "$0" "$1" && [ -e "$work/whole" ]
+}
+
 ## Runs once the database's server accepts connections.
 load_database() {
+  [ "$MODE" != drill ] || free_on_exit
   { read -r chosen; read -r id; read -r name; } <"$work/chosen"
   RESTIC_REPOSITORY=${RESTIC_REPOSITORY%/*}/$name
   echo "$SNAPSHOT" >"$marker"
   sh "$0" await_server || fail 1 "the server does not accept connections"
   engine=$(tag "$chosen" database)
-  if [ -n "$engine" ]; then
-    # The shell has no pipefail, and a client takes a cut dump for a whole one.
-    { restic dump --no-lock "$(field "$chosen" id)" dump && touch "$work/whole"; } | sh "$0" load && [ -e "$work/whole" ] ||
-      fail 1 "the dump was not loaded, so the volume is incomplete; fix the cause and run it again"
+  if is_partial; then
+    [ "$engine" = postgres ] || end_partial
+    load_dump load_schema || fail 1 "the schema of the dump was not loaded, so a restore would fail too"
+    end_partial "every byte of the dump is readable, and its schema is loaded, but not its rows"
+  elif [ -n "$engine" ]; then
+    watching_disk load_dump load || fail 1 "the dump was not loaded, so the volume is incomplete; fix the cause and run it again"
+    ! is_partial || end_partial
     say "the dump is loaded"
   fi
   login=true
@@ -365,7 +381,7 @@ case ${1:-$MODE} in
   copy_restic) copy_restic ;;
   prepare_database) copy_restic; restore ;;
   load_database) load_database ;;
-  dump | load | release | await_server | set_passwords | count_rows)
+  dump | load | load_schema | release | await_server | set_passwords | count_rows)
     # shellcheck source=/dev/null
     . "$DATABASE_SCRIPT"
     "$1" ;;

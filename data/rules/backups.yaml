@@ -48,8 +48,8 @@ groups:
         annotations:
           summary: Restore drill {{ $labels.cronjob }} failed
           description: >-
-            The drill {{ $labels.namespace }}/{{ $labels.cronjob }} could not restore the latest backup, so a real
-            restore may fail too.
+            The drill {{ $labels.namespace }}/{{ $labels.cronjob }} could not restore the latest backup, or had no
+            room for it. A real restore may fail too.
           runbook_url: docs/runbooks/volume-backup.md
       - alert: VolumeBackupDrillTooOld
         expr: quorum:cronjob_success_age_seconds{kind="drill"} > quorum:cronjob_max_age_seconds{kind="drill"}

@@ -38,7 +38,12 @@ export function createBackups(
         servers: Object.fromEntries(servers.map(([name, { podSpec }]) => [name, podSpec])),
         generatedSecrets: namespace === undefined ? backedUpSecrets(config.security.generatedSecrets) : [],
         secretStore: namespace === undefined ? secretStoreName(stack) : undefined,
-        drill: { ...settings.drill, className: settings.drill.className ?? scratchClassOf(config) },
+        drill: {
+          ...settings.drill,
+          className: settings.drill.className ?? scratchClassOf(config),
+          // Autopilot demands half a core of each pod with anti-affinity, and gives each volume a disk of its own.
+          mayOverlap: config.cluster?.platform === "gke-autopilot",
+        },
       },
       { provider },
     );

@@ -102,6 +102,19 @@ describe("a drill", () => {
     expect(JSON.stringify(server)).not.toContain("quorum-volume-backup");
   });
 
+  it("waits for any other drill on its node, which a restore does not, and does not keep its volume for long", async () => {
+    const cronJob = (await deployed({})).named("CronJob", "drill-db-data");
+    const [drill, restore] = (["drill", "restore"] as const).map(
+      (mode): any => volumeJob(cronJob, { mode, name: "one" })["spec"],
+    );
+    const [{ labelSelector }] =
+      drill.template.spec.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution;
+    expect(drill.template.metadata.labels).toMatchObject(labelSelector.matchLabels);
+    expect(restore.template.metadata.labels).not.toMatchObject(labelSelector.matchLabels);
+    expect(restore.template.spec.affinity).toBeUndefined();
+    for (const job of [drill, cronJob.spec.jobTemplate.spec]) expect(job.ttlSecondsAfterFinished).toBe(120);
+  });
+
   it("runs for files from edition 3 on, and never if it is switched off", async () => {
     const files = { image: "shop:1", volumes: { data: { ...data, mountPath: "/data" } } };
     const drill = async (service: object, more: object) =>

@@ -41,6 +41,9 @@ SQL
   vacuumdb --no-password --quiet --all --analyze-only
 }
 
+## For a drill without room for the rows and the large objects.
+load_schema() { LC_ALL=C sed -e '/^COPY .* FROM stdin;$/,/^\\\.$/d' -e '/^SELECT pg_catalog\.lowrite(/d' | load; }
+
 ## The image trusts the loopback address, unless it was told not to.
 set_passwords() {
   NEXT_PASSWORD=$(next_setting POSTGRES_PASSWORD)

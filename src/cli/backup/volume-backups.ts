@@ -1,5 +1,5 @@
 import { type RunTimes, maxAgeSeconds } from "../../plan/jobs/index.ts";
-import { drillOf, type VolumeBackupPlan, volumeBackupTimes } from "../../plan/platform/index.ts";
+import { drillOf, partialDrillExitCode, type VolumeBackupPlan, volumeBackupTimes } from "../../plan/platform/index.ts";
 import type { Config } from "../../config/parse.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
@@ -172,12 +172,17 @@ export async function runTask(
   return end;
 }
 
-/** Runs one Job for each claim, all in parallel, and prints their logs. */
+/** Runs one Job for each claim, and prints their logs. Drills run one after another, and all other Jobs in parallel. */
 export async function runAll(run: BackupRun, task: Task): Promise<number> {
-  const ends = await Promise.all(run.backups.map(async (each) => ({ each, end: await runTask(run, each, task) })));
-  for (const { each, end } of ends) {
-    printLine(`${nameOf(each)}: ${end.succeeded ? "done" : "failed"}`);
-    for (const line of end.lines) printLine(`  ${line}`);
+  let code = 0;
+  for (const batch of task.mode === "drill" ? run.backups.map((each) => [each]) : [run.backups]) {
+    const ends = await Promise.all(batch.map(async (each) => ({ each, end: await runTask(run, each, task) })));
+    for (const { each, end } of ends) {
+      const failure = end.exitCode === partialDrillExitCode ? "partial" : "failed";
+      printLine(`${nameOf(each)}: ${end.succeeded ? "done" : failure}`);
+      for (const line of end.lines) printLine(`  ${line}`);
+      if (!end.succeeded) code = 1;
+    }
   }
-  return ends.every(({ end }) => end.succeeded) ? 0 : 1;
+  return code;
 }

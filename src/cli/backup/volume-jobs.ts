@@ -1,11 +1,14 @@
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
-import { annotationsOf, type LivePodSpec, statusOf, templateOf } from "../../engine/kubernetes/live-fields.ts";
+import { annotationsOf, type LivePodSpec, specOf, statusOf, templateOf } from "../../engine/kubernetes/live-fields.ts";
 import { sameNodeAffinity } from "../../../components/platform/backup-pods.ts";
 import {
   backupMountPath,
   boundedName,
   dataVolumesAnnotation,
+  drillLabel,
+  endedDrillSeconds,
+  partialDrillExitCode,
   prepareContainer,
   serverContainer,
 } from "../../plan/platform/index.ts";
@@ -90,7 +93,7 @@ export function volumeJob(cronJob: KubeObject, request: VolumeJobRequest): KubeO
     FIRST_BACKUP: request.isFirst === true ? "yes" : "no",
   };
   const others = request.inPlace === true ? (annotationsOf(cronJob)[dataVolumesAnnotation] ?? "[]") : "[]";
-  return jobFromCronJob(cronJob, metadata, (spec) => {
+  const job = jobFromCronJob(cronJob, metadata, (spec) => {
     // An earlier release's script would ignore it, and restore other data.
     if (sources.length > 0 && !spec.containers.some(({ env = [] }) => env.some((item) => item.name === "SOURCES")))
       throw new Error(`--from needs the current CronJob ${cronJob.metadata.name}; update it with npx quorum up`);
@@ -100,6 +103,11 @@ export function volumeJob(cronJob: KubeObject, request: VolumeJobRequest): KubeO
       parseJson(others, dataVolumesAnnotation) as Volume[],
     );
   });
+  if (mode === "drill") return { ...job, spec: { ...specOf(job), ttlSecondsAfterFinished: endedDrillSeconds } };
+  // With the label of its template, a restore would have to wait for any drill on its node.
+  const template = templateOf(job);
+  const labels = withoutKeys(template.metadata?.labels ?? {}, drillLabel);
+  return { ...job, spec: { ...specOf(job), template: { ...template, metadata: { ...template.metadata, labels } } } };
 }
 
 export function requestText({ mode, snapshot, overwrite, into, sources }: VolumeJobRequest): string {
@@ -187,15 +195,23 @@ export async function waitForVolumeJob(kubectl: Kubectl, job: KubeObject, option
   const hasServer = (templateOf(job).spec?.initContainers ?? []).some(
     (container) => container.name === prepareContainer,
   );
-  const hasCrashed = async () => hasServer && ((await steps()).server?.restartCount ?? 0) > 0;
+  const hasCrashed = async (): Promise<boolean> => {
+    const { server, main } = hasServer ? await steps() : {};
+    // Once the client has started, it ends the Job itself. A drill may have emptied the volume of its server by then.
+    return (server?.restartCount ?? 0) > 0 && (main?.state?.running ?? main?.state?.terminated) === undefined;
+  };
   const end = await waitForJob(kubectl, job, { ...options, shouldStop: hasCrashed });
   const { log, server, prepare, main } = await steps();
   const before = prepare === undefined ? [] : await log(prepare.name);
-  if (server !== undefined && server.restartCount > 0 && !end.succeeded) {
+  if (server !== undefined && server.restartCount > 0 && !end.succeeded && end.exitCode !== partialDrillExitCode) {
     const output = await log(server.name, "--previous", `--tail=${serverLines}`);
     const { reason = "Error" } = server.lastState?.terminated ?? {};
     await kubectl.call(["delete", "job", name, "-n", namespace, "--ignore-not-found", "--cascade=foreground"]);
-    return { succeeded: false, exitCode: 1, lines: [...before, `the database's server ended (${reason}):`, ...output] };
+    return {
+      succeeded: false,
+      exitCode: 1,
+      lines: [...before, ...end.lines, `the database's server ended (${reason}):`, ...output],
+    };
   }
   const { exitCode = 0 } = prepare?.state?.terminated ?? {};
   if (exitCode !== 0) return { succeeded: false, exitCode, lines: before };

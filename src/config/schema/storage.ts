@@ -72,6 +72,11 @@ export const backupSchema = mapping({
     className: text("the name of a StorageClass", "standard", dnsName, 253)
       .optional()
       .describe("StorageClass of the scratch volumes; it should delete released volumes. Default: that of the volume."),
+    allowPartial: flag()
+      .optional()
+      .describe(
+        "Whether a drill without room for a copy succeeds if the backup is readable. Default: it fails, and so raises an alert.",
+      ),
   })
     .prefault({})
     .describe("Restore drills: the latest backup is restored into a scratch volume, and a database is started on it."),

@@ -2,6 +2,7 @@ import { list, type PlanFormat, planTable, type Problem, problemAt, sum } from "
 import type { HostRoom } from "./host-room.ts";
 import type { Requests } from "./requests.ts";
 import type { StackRequests, WorkloadRequests } from "./stack-requests.ts";
+import { drillDiskPercent } from "../platform/index.ts";
 
 interface Amounts {
   readonly requested: number;
@@ -52,7 +53,7 @@ function largest(amounts: readonly (readonly [name: string, amount: number])[], 
  * @param optional keys of the enabled components that the app does not need
  */
 export function compareCapacity(
-  { workloads, claims }: StackRequests,
+  { workloads, claims, drills }: StackRequests,
   all: readonly HostRoom[],
   optional: readonly string[],
 ): Capacity {
@@ -63,7 +64,7 @@ export function compareCapacity(
     ({ tolerates, replicas }) => hosts.length === all.length || !tolerates || replicas === "each node",
   );
   const fix = optional.length === 0 ? resize : `${resize}, or set enabled: false for ${list(optional, "or")}`;
-  const disks = compareClaims(claims, hosts);
+  const disks = compareClaims({ claims, drills }, hosts);
   const parts = [
     ...(["memoryMiB", "cpuMillis"] as const).map((resource) => compareRequests(bound, hosts, resource, fix)),
     disks,
@@ -139,7 +140,10 @@ function compareRequests(
 }
 
 /** Claims are never a problem: local-path reserves nothing, and they may stay almost empty. */
-function compareClaims(claims: StackRequests["claims"], hosts: readonly HostRoom[]): Partial<Capacity> {
+function compareClaims(
+  { claims, drills }: Omit<StackRequests, "workloads">,
+  hosts: readonly HostRoom[],
+): Partial<Capacity> {
   const disks = hosts.flatMap(({ diskGiB }) => (diskGiB === undefined ? [] : Math.floor(diskGiB * usableDisk)));
   if (claims.length === 0 || disks.length < hosts.length) return {};
   const sizes = claims.map(({ storageGiB }) => storageGiB);
@@ -157,13 +161,17 @@ function compareClaims(claims: StackRequests["claims"], hosts: readonly HostRoom
     claims.map(({ name, storageGiB }) => [name, storageGiB]),
     "diskGiB",
   );
+  const copy = Math.max(0, ...drills.map(({ storageGiB }) => storageGiB));
+  const forDrills = Math.floor((sum(hosts.map(({ diskGiB = 0 }) => diskGiB)) * drillDiskPercent) / 100);
+  const partial = `a restore drill copies up to ${text(copy)} beside the ${text(requested)} of local volumes, but stops when the disks hold ${text(forDrills)}, so it can be only partial once the volumes are full; use larger disks`;
+  const ofDrills = copy > 0 && requested + copy > forDrills ? [partial] : [];
   return {
     rows: [{ resource: "diskGiB", requested, available, oneHostLost }],
     warnings:
       shortage === undefined
-        ? []
+        ? ofDrills
         : [
-            `local volumes claim ${text(requested)} (most: ${most}), but ${shortage} before pods are evicted; use larger disks, or lower storageGiB of new volumes`,
+            `local volumes claim ${text(requested)} (most: ${most}), but ${shortage} before pods are evicted; use larger disks, or keep less data: storageGiB does not limit a local volume`,
           ],
   };
 }

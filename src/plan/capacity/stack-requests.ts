@@ -3,6 +3,7 @@ import { isMeshed, lowPriorityClass, type MeshMode } from "../catalog/index.ts";
 import { type ChartObject, parseQuantity } from "../objects/index.ts";
 import { listOf, mapOf, valueAt } from "../util/index.ts";
 import { eachResource, parseRequests, type Requests, totalOf } from "./requests.ts";
+import { drillLabel } from "../platform/index.ts";
 
 /** A workload, with the requests of one of its pods. */
 export interface WorkloadRequests extends Requests {
@@ -22,6 +23,8 @@ export interface StackRequests {
   readonly workloads: readonly WorkloadRequests[];
   /** Claims whose data is on a host's disk. */
   readonly claims: readonly { readonly name: string; readonly storageGiB: number }[];
+  /** The scratch volumes of restore drills on those disks. */
+  readonly drills: StackRequests["claims"];
 }
 
 type Mesh = MeshMode & { readonly proxy: Requests };
@@ -63,7 +66,11 @@ export function stackRequests(objects: readonly ChartObject[], mesh: Mesh): Stac
       },
     ];
   });
-  return { workloads: [...workloads, coreDns], claims: localClaims(objects) };
+  return {
+    workloads: [...workloads, coreDns],
+    claims: localClaims(objects, lastingClaims),
+    drills: localClaims(objects, scratchClaims),
+  };
 }
 
 function replicasOf(object: ChartObject, objects: readonly ChartObject[]): number {
@@ -134,22 +141,37 @@ function podRequests(object: ChartObject, objects: readonly ChartObject[], injec
   return eachResource((resource) => Math.max(...phases.map((phase) => phase[resource])));
 }
 
-function localClaims(objects: readonly ChartObject[]): StackRequests["claims"] {
+function lastingClaims(object: ChartObject): readonly unknown[] {
+  return object.kind === "PersistentVolumeClaim" ? [object] : listOf(at(object, "spec.volumeClaimTemplates"));
+}
+
+function scratchClaims(object: ChartObject): readonly unknown[] {
+  if (!(drillLabel in mapOf(at(object, "metadata.labels"))) || at(object, "spec.suspend") === true) return [];
+  const volumes = listOf(at(object, "spec.jobTemplate.spec.template.spec.volumes"));
+  return volumes.flatMap((volume) => at(volume, "ephemeral.volumeClaimTemplate") ?? []);
+}
+
+function localClaims(
+  objects: readonly ChartObject[],
+  claimsOf: (object: ChartObject) => readonly unknown[],
+): StackRequests["claims"] {
   const classes = objects
     .filter((object) => object.kind === "StorageClass" && String(object["provisioner"]).endsWith("local-path"))
     .flatMap(({ metadata: { name, annotations } }): unknown[] =>
       annotations?.["storageclass.kubernetes.io/is-default-class"] === "true" ? [name, undefined] : [name],
     );
   return objects.flatMap((object) => {
-    const claims = object.kind === "PersistentVolumeClaim" ? [object] : listOf(at(object, "spec.volumeClaimTemplates"));
-    return claims
+    return claimsOf(object)
       .filter((claim) => classes.includes(at(claim, "spec.storageClassName")))
       .flatMap((claim) => {
         const storageGiB = (parseQuantity(at(claim, "spec.resources.requests.storage")) ?? 0) / 2 ** 30;
-        return Array.from({ length: claim === object ? 1 : replicasOf(object, objects) }, () => ({
-          name: nameOf(object),
-          storageGiB,
-        }));
+        return Array.from(
+          { length: claim === object || object.kind === "CronJob" ? 1 : replicasOf(object, objects) },
+          () => ({
+            name: nameOf(object),
+            storageGiB,
+          }),
+        );
       });
   });
 }

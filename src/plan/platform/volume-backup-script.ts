@@ -10,6 +10,12 @@ export const newVolumeExitCode = 11;
 /** Exit code of a backup that had to create the repository of a volume which was backed up before. */
 export const lostBackupsExitCode = 13;
 
+/** Exit code of a drill that had no room for its copy, and found no fault without one. */
+export const partialDrillExitCode = 14;
+
+/** A drill fills a shared disk to at most this percentage. The kubelet evicts pods from 85 on. */
+export const drillDiskPercent = 80;
+
 /** File in the root of a volume while it is being restored: the other content is incomplete. */
 export const restoreMarker = ".quorum-restore";
 
@@ -22,8 +28,10 @@ export const backupMountPath = "/data";
 /** Format of new snapshots, in their tag `format`. Those of format 1 have no such tag, and are files without a volume ID. */
 const snapshotFormat = 2;
 
+const drillFunctions = shellText("volume-drill.sh", { limit: drillDiskPercent, partial: partialDrillExitCode });
+
 /** The script that backup pods run. */
-export const volumeBackupScript = `${shellText("volume-backup.sh", {
+export const volumeBackupScript = `${drillFunctions}\n${shellText("volume-backup.sh", {
   data: backupMountPath,
   marker: restoreMarker,
   id: volumeIdFile,

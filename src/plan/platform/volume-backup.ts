@@ -154,8 +154,18 @@ export function backupApp(service: string, volume: string): string {
   return boundedName(`backup-${service}-${volume}`, cronJobNameLength);
 }
 
+/** Label of the pods of drills, of which a node runs one at a time. */
+export const drillLabel = "quorum.dev/drill";
+
+/** How long the Job of a drill is kept after its end. Its scratch volume exists as long, and a pod that is killed cannot empty it. */
+export const endedDrillSeconds = 120;
+
 /** Settings of restore drills. */
 export interface DrillSettings {
+  /** Whether a drill succeeds if it has no room for a copy, and the snapshot is readable. @default false */
+  readonly allowPartial?: boolean | undefined;
+  /** Whether a node may run several drills at the same time. @default false */
+  readonly mayOverlap?: boolean | undefined;
   /** @default true for dumps; for files as `files` */
   readonly enabled?: boolean | undefined;
   /** Whether volumes that are backed up as files have drills unless `enabled` is set. @default false */

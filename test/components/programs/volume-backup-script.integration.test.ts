@@ -11,6 +11,7 @@ import {
   type DumpCommands,
   lostBackupsExitCode,
   newVolumeExitCode,
+  partialDrillExitCode,
   untouchedExitCode,
   volumeBackupScript,
 } from "../../../src/plan/platform/index.ts";
@@ -18,6 +19,7 @@ import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { resticDirectory } from "../../support/real-restic.ts";
 import { packageRoot } from "../../../src/system/paths.ts";
 import { isMissing } from "../../support/missing-program.ts";
+import { hasNamespaces, isolated } from "../../support/linux-namespaces.ts";
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -74,6 +76,7 @@ function openRepository(release = "8f6fe22a", parts = ["config", "keys"]) {
   const restic = (...words: string[]) => runProcess(join(resticDirectory, "restic"), words, { env, cwd: at("volume") });
   return {
     at,
+    env,
     run,
     succeed,
     restic,
@@ -337,5 +340,54 @@ describe.skipIf(isMissing(join(resticDirectory, "restic")))("the backup script",
       utimesSync(at("volume", "orders"), 0, 0);
       await succeed("backup");
     });
+  });
+});
+
+describe.skipIf(!hasNamespaces || isMissing(join(resticDirectory, "restic")))("a drill on a disk of 20 MiB", () => {
+  /** Runs the steps of a drill beside other data, and returns what is left of its volume. */
+  function drill({ at, env }: ReturnType<typeof openRepository>, usedMiB: number, more: Variables = {}) {
+    const steps = "DATABASE" in more ? "sh $SCRIPT prepare_database && sh $SCRIPT load_database" : "sh $SCRIPT";
+    const said = isolated(
+      `mkdir /media/disk && mount -t tmpfs -o size=20m tmpfs /media/disk && mkdir -p $VOLUME_PATH
+      [ ${usedMiB} = 0 ] || head -c ${usedMiB}M /dev/zero >/media/disk/live
+      code=0; { ${steps}; } 2>&1 || code=$?
+      echo "$code $(du -sk $VOLUME_PATH | cut -f 1)"`,
+      { ...env, MODE: "drill", SCRIPT: at("script.sh"), VOLUME_PATH: "/media/disk/scratch", ...more },
+    );
+    const [code, leftKiB = Infinity] = said.split(/\s/).slice(-2).map(Number);
+    return { said, code, isFreed: leftKiB <= 4 };
+  }
+  const ended = (code: number, text: RegExp) => ({ code, isFreed: true, said: expect.stringMatching(text) });
+
+  it("restores files only if they fit, and otherwise still finds a damaged backup", async () => {
+    const repository = openRepository();
+    repository.write(large().repeat(40));
+    await repository.succeed("backup");
+    expect(drill(repository, 4)).toEqual(ended(0, /the restored files match/));
+    const partial =
+      /^volume-backup: partial drill: the copy needs 8 MiB, but the disk has room for 6 MiB.*\n.*is readable/;
+    expect(drill(repository, 10)).toEqual(ended(partialDrillExitCode, partial));
+    expect(drill(repository, 10, { ALLOW_PARTIAL: "yes" })).toEqual(ended(0, partial));
+    repository.damage("a missing pack");
+    expect(drill(repository, 10, { ALLOW_PARTIAL: "yes" })).toEqual(ended(1, /cannot be read completely/));
+  });
+
+  it("may fill a disk that is the volume's own", async () => {
+    const repository = openRepository();
+    repository.write(large().repeat(95));
+    await repository.succeed("backup");
+    expect(drill(repository, 0, { VOLUME_PATH: "/media/disk" })).toEqual(ended(0, /the restored files match/));
+  });
+
+  it("goes by the size of a database and not of its dump, stops a load that outgrows it, and frees a failed one", async () => {
+    const repository = openRepository();
+    const loading = (script: string) => repository.database({ load: ["sh", "-c", `cat; cd $VOLUME_PATH; ${script}`] });
+    repository.write(large().repeat(40));
+    await repository.succeed("backup", repository.database({ dump: ["echo", "rows"] }));
+    expect(drill(repository, 10, loading("false"))).toEqual(ended(partialDrillExitCode, /the copy needs 8 MiB/));
+    const growing = loading("head -c 13M /dev/zero >index; sleep 60; false");
+    expect(drill(repository, 4, growing)).toEqual(ended(partialDrillExitCode, /copy was stopped.*\n.*is readable/));
+    const failing = loading("head -c 5M /dev/zero >table; false");
+    expect(drill(repository, 4, failing)).toEqual(ended(1, /the dump was not loaded/));
   });
 });

@@ -87,11 +87,34 @@ tests:
             exp_annotations:
               summary: Restore drill drill-shop-data failed
               description: >-
-                The drill apps/drill-shop-data could not restore the latest backup, so a real restore may fail too.
+                The drill apps/drill-shop-data could not restore the latest backup, or had no room for it. A real
+                restore may fail too.
               runbook_url: docs/runbooks/volume-backup.md
       - { eval_time: 16m, alertname: VolumeBackupDrillFailed, exp_alerts: [] }
       - { eval_time: 5m, alertname: VolumeBackupFailed, exp_alerts: [] }
       - { eval_time: 5m, alertname: ScheduledJobFailed, exp_alerts: [] }
+  - name: a drill ran for ten minutes, its failed Job is deleted, and a later drill succeeds
+    interval: 1m
+    input_series:
+      - series: kube_cronjob_status_last_successful_time{namespace="apps", cronjob="drill-shop-data"}
+        values: -600000x19 1200x10
+      - series: kube_cronjob_status_last_schedule_time{namespace="apps", cronjob="drill-shop-data"}
+        values: 0x30
+      - series: kube_cronjob_status_active{namespace="apps", cronjob="drill-shop-data"}
+        values: 1x9 0x20
+    alert_rule_test:
+      - { eval_time: 8m, alertname: VolumeBackupDrillFailed, exp_alerts: [] }
+      - eval_time: 12m
+        alertname: VolumeBackupDrillFailed
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: apps, cronjob: drill-shop-data, kind: drill }
+            exp_annotations:
+              summary: Restore drill drill-shop-data failed
+              description: >-
+                The drill apps/drill-shop-data could not restore the latest backup, or had no room for it. A real
+                restore may fail too.
+              runbook_url: docs/runbooks/volume-backup.md
+      - { eval_time: 28m, alertname: VolumeBackupDrillFailed, exp_alerts: [] }
   - name: the last drill is too old, which it is after 651600 s
     interval: 1m
     input_series:

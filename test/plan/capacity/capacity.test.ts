@@ -14,6 +14,11 @@ const object = (kind: string, spec: object, more: object = {}): ChartObject => (
 const container = (memoryMiB: number) => ({ resources: { requests: { memory: `${memoryMiB}Mi` } } });
 const pods = (kind: string, replicas: number | undefined, memoryMiB: number, pod: object = {}) =>
   object(kind, { replicas, template: { spec: { containers: [container(memoryMiB)], ...pod } } });
+function drill(storageGiB: number) {
+  const template = { spec: { containers: [], volumes: [{ ephemeral: { volumeClaimTemplate: claim(storageGiB) } }] } };
+  const metadata = { name: "drill-db", namespace: "apps", labels: { "quorum.dev/drill": "true" } };
+  return object("CronJob", { jobTemplate: { spec: { template } } }, { metadata });
+}
 const local = object("StorageClass", {}, { provisioner: "rancher.io/local-path" });
 const claim = (size: number, storageClassName = "web") =>
   object("PersistentVolumeClaim", { storageClassName, resources: { requests: { storage: `${size}Gi` } } });
@@ -89,6 +94,12 @@ it.each<[string, ChartObject[], RegExp]>([
   ["claims beyond all disks", [local, claim(60), claim(60)], /^local volumes claim 120 GiB .* disks hold 102 GiB/],
   ["a claim beyond any disk", [local, claim(50)], /^local .* the largest disk holds 34 GiB/],
   ["claims that need all disks", [local, claim(30), claim(30), claim(30)], /^local .* with one host lost/],
+  ["a drill whose copy fits", [local, claim(30), claim(30), drill(30), drill(30)], /^$/],
+  [
+    "a drill whose copy does not",
+    [local, claim(34), claim(34), drill(34)],
+    /^a restore drill copies up to 34 GiB .* hold 96 GiB/,
+  ],
   ["a claim of other storage", [local, claim(500, "nfs")], /^$/],
 ])("the findings for %s", (_, objects, expected) => {
   const { problems, warnings } = compare(objects);
