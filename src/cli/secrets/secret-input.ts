@@ -1,9 +1,8 @@
+import { createReadStream, statSync } from "node:fs";
 import { basename } from "node:path";
 import { Writable } from "node:stream";
-import { buffer } from "node:stream/consumers";
-import { readTextFile } from "../../config/text-file.ts";
-import { readEnvFile } from "../../import/compose/env-file.ts";
-import { attempt, didYouMean, list } from "../../plan/util/index.ts";
+import { readEnvFile, type Statement } from "../../import/compose/env-file.ts";
+import { attempt, decodeText, didYouMean, list } from "../../plan/util/index.ts";
 import { messageStream } from "../../system/terminal.ts";
 import { canPrompt, prompt } from "../options/prompt.ts";
 import type { Run } from "../run.ts";
@@ -74,8 +73,26 @@ async function promptHidden(query: string): Promise<string> {
   }
 }
 
+/** All that a Secret can hold. */
+const maxBytes = 2 ** 20;
+
+/** @throws as soon as there is too much, as a pipe may never end */
+async function readLimited(input: AsyncIterable<Buffer>, subject: string): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of input) {
+    size += chunk.length;
+    if (size > maxBytes)
+      throw new Error(
+        `${subject} has more than 1 MiB, which is all that a Secret holds; put large files into a volume`,
+      );
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}
+
 async function readInput(key: string): Promise<string> {
-  const bytes = await buffer(process.stdin);
+  const bytes = await readLimited(process.stdin, `the value of ${key}`);
   const text = attempt(() => new TextDecoder("utf-8", { fatal: true }).decode(bytes));
   if (text === undefined || text.includes("\0"))
     throw new Error(`the value of ${key} is not text in UTF-8; encode it, such as with base64`);
@@ -84,29 +101,64 @@ async function readInput(key: string): Promise<string> {
 }
 
 /** The values that env files have for a stack's secrets. @throws with lines that cannot be read, by their number or name */
-export function readEnvValues({ log }: Run, files: readonly string[], secrets: readonly SecretKey[]): NewValue[] {
+export async function readEnvValues(
+  { log }: Pick<Run, "log">,
+  files: readonly string[],
+  secrets: readonly SecretKey[],
+): Promise<NewValue[]> {
   const found = new Map<string, NewValue>();
-  for (const file of files) {
-    const { values, references, invalidLines } = readEnvFile(readTextFile(file));
-    if (invalidLines.length > 0)
+  const isDeclared = ({ name }: Statement): boolean => keysNamed(name, secrets).length > 0;
+  for (const path of files) {
+    const file = basename(path);
+    if (statSync(path).isDirectory()) throw new Error(`--env-file is ${path}, which is a directory; use a file`);
+    const text = decodeText(await readLimited(createReadStream(path), file), file);
+    const { values, references, statements, invalidLines } = readEnvFile(text);
+    const rests = statements.filter((each, index) => !isDeclared(each) && continues(each, statements[index - 1]));
+    const invalid = Math.min(...invalidLines, ...rests.map(({ line }) => line));
+    if (invalid !== Infinity)
       throw new Error(
-        `line ${invalidLines[0]} of ${basename(file)} is not NAME=value; correct it, and put a value with $ in single quotes`,
+        `line ${invalid} of ${file} is not NAME=value, or may be the rest of a value; write each value on one line, or in single quotes if it has $, quotes or line breaks, and delete lines without a value`,
       );
-    const skipped = Object.keys(values).filter((name) => keysNamed(name, secrets).length === 0);
-    for (const [name, value] of Object.entries(values).filter(([each]) => !skipped.includes(each))) {
-      if ((references.get(name) ?? []).length > 0)
+    for (const { name, written = "", quotes } of new Map(
+      statements.filter((each) => isDeclared(each) && each.written !== undefined).map((each) => [each.name, each]),
+    ).values()) {
+      const hasEscape =
+        quotes !== "single" && (quotes === "double" ? written.replace(/\\./g, "_") : written).includes("$$");
+      if (hasEscape || (references.get(name) ?? []).length > 0)
         throw new Error(
-          `${name} in ${basename(file)} has a $, which refers to a variable; put the value in single quotes`,
+          `${name} in ${file} has ${hasEscape ? "$$, which Compose reads as one $" : "a $, which refers to a variable"}; put the value in single quotes, exactly as the app needs it`,
         );
-      if (value === "") throw new Error(`${name} in ${basename(file)} is empty; set it, or delete the line`);
-      const secret = findKey(name, secrets, "");
-      found.set(secret.key, { ...secret, value });
+      const value = values[name] ?? "";
+      if (value === "") throw new Error(`${name} in ${file} is empty; set it, or delete the line`);
+      // A line with a whole key gives that secret a value of its own.
+      const named = keysNamed(name, secrets).filter(({ key }) => key === name || !Object.hasOwn(values, key));
+      if (named.length > 1)
+        log(`${name} is the name of several secrets, which all get its value: ${list(named.map(({ key }) => key))}`);
+      for (const secret of named) found.set(secret.key, { ...secret, value });
     }
-    if (skipped.length > 0) log(`skipped, as the stack has no such secret: ${list(skipped)}`);
+    const skipped = statements
+      .filter((each) => !isDeclared(each))
+      .map(({ name, line, written = "" }) =>
+        // Anything else may be a part of a secret.
+        /^[A-Z][A-Z\d_]*$/.test(name) && /[^=]/.test(written) ? name : `line ${line}`,
+      );
+    if (skipped.length > 0) log(`skipped, as the stack has no such secret: ${list([...new Set(skipped)])}`);
   }
   if (found.size === 0)
     throw new Error(
       `${list(files.map((file) => basename(file)))} has no secret of the stack; npx quorum secret list names them`,
     );
   return [...found.values()];
+}
+
+/** Whether a statement looks like the rest of the value before it: text after a closing quote, or the next line of wrapped Base64. */
+function continues({ name, line, written }: Statement, before: Statement | undefined): boolean {
+  if (before?.written === undefined) return false;
+  const end = before.line + before.written.split("\n").length - 1;
+  if (line === end) return true;
+  if (line > end + 1 || before.quotes !== "none" || /[^=]/.test(written ?? "")) return false;
+  if (written !== undefined && written !== "") return true;
+  // A variable without a value looks like a last line of Base64, which follows a long line, and whose padding completes a group of four.
+  const isVariable = /^[A-Z]+(_[A-Z\d]+)+$/.test(name) || (written === "" && name.length % 4 !== 3);
+  return !isVariable && /[\w+/-]{32}$/.test(before.written);
 }

@@ -68,7 +68,7 @@ async function readNewValues(run: Run, name: string): Promise<NewValue[]> {
     );
     return [{ ...secret, value: await readValue(secret.key) }];
   };
-  const values = files.length > 0 ? readEnvValues(run, files, secrets) : await read();
+  const values = files.length > 0 ? await readEnvValues(run, files, secrets) : await read();
   rememberSecrets(values.map(({ value }) => value));
   // A value that its key does not accept would stop every colleague's deployment.
   withValues(stack, new Map(values.map(({ key, value }) => [key, value]))).config({ secrets: "available" });

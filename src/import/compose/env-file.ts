@@ -4,8 +4,19 @@ export interface EnvFile {
   readonly values: Variables;
   /** What each value refers to. */
   readonly references: ReadonlyMap<string, readonly Reference[]>;
+  /** The statements with a name, in their order. */
+  readonly statements: readonly Statement[];
   /** Numbers of the lines that Compose rejects. Their text may be secret. */
   readonly invalidLines: readonly number[];
+}
+
+export interface Statement {
+  readonly name: string;
+  /** The number of its first line. */
+  readonly line: number;
+  /** Its value as it is written, without the quotes; undefined for a name alone. */
+  readonly written: string | undefined;
+  readonly quotes: "single" | "double" | "none";
 }
 
 interface Scope {
@@ -36,6 +47,7 @@ export function readEnvFile(written: string, { outer = {}, before = {}, isRaw = 
   const values: Record<string, string> = {};
   const references = new Map<string, Reference[]>();
   const invalidLines: number[] = [];
+  const statements: Statement[] = [];
   const scope = { ...before, ...outer };
   for (const { groups = {}, index } of text.matchAll(isRaw ? rawStatement : statement)) {
     const { name, single, double, plain, raw, invalid } = groups as Partial<Variables>;
@@ -45,15 +57,17 @@ export function readEnvFile(written: string, { outer = {}, before = {}, isRaw = 
       template === undefined
         ? (raw ?? single?.replace(/\\([^])/g, (all, sign) => (sign === "'" ? "'" : all)))
         : interpolate(template, scope, (reference) => found.push(reference));
-    if (invalid !== undefined || found.some((reference) => reference.name === ""))
-      invalidLines.push(text.slice(0, index).split("\n").length);
+    const line = text.slice(0, index).split("\n").length;
+    const quotes = single !== undefined ? "single" : double !== undefined ? "double" : "none";
+    if (name !== undefined) statements.push({ name, line, written: single ?? double ?? raw ?? template, quotes });
+    if (invalid !== undefined || found.some((reference) => reference.name === "")) invalidLines.push(line);
     const result = name && (value ?? valueOf(outer, name));
     if (name === undefined || result === undefined) continue;
     values[name] = result;
     scope[name] = valueOf(outer, name) ?? result;
     references.set(name, found);
   }
-  return { values, references, invalidLines };
+  return { values, references, statements, invalidLines };
 }
 
 /** Escapes in double quotes; a backslash before any other character stays. An escaped dollar sign starts no reference. */
