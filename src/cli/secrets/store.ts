@@ -108,7 +108,9 @@ export function parseStore(encoded: string, place: string): StoredValues {
     typeof item["time"] === "string" &&
     Array.isArray(item["replaced"]);
   if (found !== format || !isMapping(secrets) || !Object.values(secrets).every(isValid))
-    throw new Error(`the secrets in ${place} cannot be read; delete it, and set them again with npx quorum secret set`);
+    throw new Error(
+      `the secrets in ${place} cannot be read; it may have their only copy, so save it first (kubectl get secret -o yaml), then delete it, and set them again with npx quorum secret set`,
+    );
   const values = secrets as StoredValues;
   rememberSecrets(Object.values(values).map(({ value }) => value));
   return values;
