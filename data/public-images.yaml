@@ -6,6 +6,7 @@
 # `probes: false`: no port is open at all times. `capabilities`: file capabilities of its program, which its history may not show.
 # `portVariable`: must be set to its port, as it would choose another in a pod. `passwordLength`: the most that it accepts.
 # `passwords`: the variables of a database whose values can be generated; it does not start without the first.
+# `portFrom`: as in known-images.yaml.
 # A row also holds for the same name in another registry.
 postgres: &postgres { passwords: [POSTGRES_PASSWORD] }
 pgvector/pgvector: *postgres
@@ -16,7 +17,14 @@ mariadb: { passwords: [MARIADB_ROOT_PASSWORD, MYSQL_ROOT_PASSWORD, MARIADB_PASSW
 mongo: { passwords: [MONGO_INITDB_ROOT_PASSWORD] }
 rabbitmq: { passwords: [RABBITMQ_DEFAULT_PASS] }
 ghcr.io/immich-app/postgres:
-  { port: 5432, user: "999:999", data: [/var/lib/postgresql], internal: true, passwords: [POSTGRES_PASSWORD] }
+  {
+    port: 5432,
+    portFrom: [PGPORT],
+    user: "999:999",
+    data: [/var/lib/postgresql],
+    internal: true,
+    passwords: [POSTGRES_PASSWORD],
+  }
 cassandra: { port: 9042, user: "999:999", data: [/var/lib/cassandra], internal: true, memoryMiB: 4096 }
 cockroachdb/cockroach: { internal: true }
 influxdb: { port: 8086, user: "1000:1000", data: [/var/lib/influxdb2, /etc/influxdb2] }
@@ -52,9 +60,9 @@ eclipse-mosquitto: { user: any, port: 1883 }
 minio/minio: { port: 9000, user: any, data: [/data] }
 dxflrs/garage: { user: any }
 chrislusf/seaweedfs: { user: any }
-getmeili/meilisearch: { user: any, data: [/meili_data], port: 7700 }
+getmeili/meilisearch: { portFrom: [MEILI_HTTP_ADDR], user: any, data: [/meili_data], port: 7700 }
 qdrant/qdrant: { port: 6333, user: any }
-registry: { port: 5000, user: any, data: [/var/lib/registry] }
+registry: { port: 5000, portFrom: [REGISTRY_HTTP_ADDR], user: any, data: [/var/lib/registry] }
 sonatype/nexus3: { port: 8081, user: any, data: [/nexus-data], memoryMiB: 4096 }
 caddy: { port: 80, data: [/data, /config], outbound: [443] }
 traefik: { port: 80, user: any }
@@ -80,7 +88,7 @@ jenkins/jenkins: { port: 8080, data: [/var/jenkins_home] }
 woodpeckerci/woodpecker-server: { user: any }
 sonarqube: { port: 9000, memoryMiB: 2304 }
 ghcr.io/coder/code-server: { port: 8080, data: [/home/coder] }
-grafana/grafana: { port: 3000, user: "472", data: [/var/lib/grafana] }
+grafana/grafana: { port: 3000, portFrom: [GF_SERVER_HTTP_PORT], user: "472", data: [/var/lib/grafana] }
 grafana/loki: { port: 3100, data: [/loki] }
 louislam/uptime-kuma: { port: 3001, user: root, data: [/app/data], outbound: [80, 443] }
 healthchecks/healthchecks: { port: 8000, data: [/data], outbound: [443] }
@@ -191,7 +199,7 @@ chatwoot/chatwoot: { port: 3000, data: [/app/storage] }
 ghcr.io/zammad/zammad: { user: "1000:1000" }
 ghcr.io/umami-software/umami: { port: 3000 }
 ghcr.io/plausible/community-edition: { port: 8000, data: [/var/lib/plausible] }
-metabase/metabase: { port: 3000, memoryMiB: 2048 }
+metabase/metabase: { port: 3000, portFrom: [MB_JETTY_PORT], memoryMiB: 2048 }
 n8nio/n8n: { data: [/home/node/.n8n], outbound: [80, 443] }
 ghcr.io/activepieces/activepieces: { port: 80, user: root, outbound: [80, 443] }
 ghcr.io/windmill-labs/windmill: { port: 8000, user: "1000:1000" }
@@ -227,8 +235,9 @@ quay.io/coreos/etcd: { internal: true, port: 2379 }
 zookeeper: { internal: true, port: 2181 }
 redis/redis-stack-server: { internal: true, port: 6379 }
 redis/redis-stack: { internal: true, port: 6379 }
-pgautoupgrade/pgautoupgrade: { internal: true, port: 5432, data: [/var/lib/postgresql], passwords: [POSTGRES_PASSWORD] }
-mysql/mysql-server: { internal: true, port: 3306, data: [/var/lib/mysql] }
+pgautoupgrade/pgautoupgrade:
+  { portFrom: [PGPORT], internal: true, port: 5432, data: [/var/lib/postgresql], passwords: [POSTGRES_PASSWORD] }
+mysql/mysql-server: { portFrom: [MYSQL_TCP_PORT], internal: true, port: 3306, data: [/var/lib/mysql] }
 ghcr.io/immich-app/immich-machine-learning: { port: 3003, outbound: [443], memoryMiB: 4096 }
 guacamole/guacd: { port: 4822 }
 mcr.microsoft.com/azure-sql-edge: { port: 1433, internal: true, memoryMiB: 2000 }

@@ -33,7 +33,9 @@ export const scriptKey = ({ app }: ClaimBackup): string => `${app}.sh`;
 export function dumpPod(given: BackupPodArgs, dump: Dump, server: ServerPod): PartPod {
   const base = backupPod(given, dataPath);
   const copy = step(base, "copy_restic", ["script", "tmp"]);
-  const client = clientOf(base, given.backup, dump, server, { value: dump.host });
+  const client = clientOf(base, given.backup, { ...dump, port: dump.servicePort ?? dump.port }, server, {
+    value: dump.host,
+  });
   return {
     ...client,
     pod: {

@@ -7,6 +7,9 @@ import { completeJob, completeService, type Job, type Service } from "./complete
 import { knownImages } from "./read-known-images.ts";
 import { accountOwner, inheritFrom } from "./inherit.ts";
 import { staleMigrationWarnings } from "./inherited-version.ts";
+import { knownImage } from "../plan/images/index.ts";
+import type { StoredConfig } from "./encrypted.ts";
+import { withVariablePort } from "./port-variable.ts";
 import { withRetries } from "./job-retries.ts";
 import { withMigrations } from "./migrations.ts";
 import type { EditionDefaults } from "./schema/editions.ts";
@@ -37,6 +40,7 @@ export interface ReadingSettings {
   readonly written: Map<string, string>;
   /** Whether a section's values may be secret, and must not be shown. */
   readonly isSecret: (key: string) => boolean;
+  readonly stored: StoredConfig;
   /** Names of quorum:images.builds. */
   readonly builds: readonly string[];
 }
@@ -44,7 +48,7 @@ export interface ReadingSettings {
 /** The normalized services and jobs of a raw configuration. */
 export function readApplications(
   raw: Mapping,
-  { read, note, warn, defaults, written, isSecret, builds }: ReadingSettings,
+  { read, note, warn, defaults, written, isSecret, stored, builds }: ReadingSettings,
 ): { readonly services: Record<string, Service>; readonly jobs: Record<string, Job> } {
   const spelled = (section: "services" | "jobs", known: readonly string[]) =>
     mapEach(raw[section], (name, value) => {
@@ -81,13 +85,19 @@ export function readApplications(
     return job;
   };
   const isBuilt = (name: string) => builds.includes(name);
+  const withPort = (name: string, item: (typeof services)[string]): (typeof services)[string] => {
+    const image = isBuilt(item.image) ? undefined : knownImage(item.image, known);
+    const { service, warning } = withVariablePort(name, item, image, stored);
+    if (warning !== undefined) warn([warning]);
+    return service;
+  };
   const completed = {
     services: mapValues(services, (item, name) =>
       withAccount(
         "services",
         name,
         withRollback(
-          withProgress(withClientsInMesh(completeService(item, known, isBuilt), defaults), defaults),
+          withProgress(withClientsInMesh(completeService(withPort(name, item), known, isBuilt), defaults), defaults),
           defaults,
         ),
       ),

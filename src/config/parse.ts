@@ -206,6 +206,7 @@ function readSections({ raw, ...own }: OwnKeys, stored: StoredConfig, cluster: C
     defaults: defaultsOf(edition),
     written,
     isSecret,
+    stored,
     builds: namesIn(isMapping(raw["images"]) ? raw["images"]["builds"] : undefined),
   });
   const backup = section("backup");

@@ -19,6 +19,12 @@ export function portsOf(image: string | undefined): ImagePorts | undefined {
   return { ...found, user: found.user, port: found.port, internal: found.web !== true, peers: found.peers ?? [] };
 }
 
+/** The variables with which a known image listens on another port. */
+export const portVariablesOf = (image: string | undefined): readonly string[] =>
+  (image === undefined ? undefined : knownImage(image, knownImages())?.portFrom) ??
+  publicImageFacts(image).portFrom ??
+  [];
+
 /** Data directories of a known image. */
 export function dataOf(image: string | undefined): readonly string[] {
   const data = image === undefined ? undefined : knownImage(image, knownImages())?.data;

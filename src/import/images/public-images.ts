@@ -9,7 +9,9 @@ export interface PublicImage {
   /** `1000:0`, `any`, or `root`. Undefined if only the image's configuration specifies it. */
   readonly user?: string;
   readonly port?: number;
-  /** Variable that keeps it at that port. */
+  /** Variables that set another port. */
+  readonly portFrom?: readonly string[];
+  /** Variable that keeps it at its port. */
   readonly portVariable?: string;
   readonly data?: readonly string[];
   readonly writable?: readonly string[];

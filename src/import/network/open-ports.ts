@@ -1,3 +1,4 @@
+import { listeningPorts } from "../../plan/images/index.ts";
 import { valueAt } from "../../plan/util/index.ts";
 import type { Environments } from "../compose/compose-environment.ts";
 import { stringsOf, type Typed } from "../compose/compose-file.ts";
@@ -5,7 +6,8 @@ import { type Port, readPorts } from "../compose/ports.ts";
 import { commandOf } from "../compose/services.ts";
 import { publicImage } from "../images/builds.ts";
 import { isOwnCode, isSameImage, type Service } from "../images/built-image.ts";
-import { isForPrograms, portsOf } from "../images/known-images.ts";
+import { variablesOf } from "../images/dockerfile.ts";
+import { isForPrograms, portsOf, portVariablesOf } from "../images/known-images.ts";
 import { publicImageFacts } from "../images/public-images.ts";
 import type { ProjectFiles } from "../project/project-files.ts";
 import { addressedPorts, impliedPort, isCalled, namesOther } from "./detected-calls.ts";
@@ -74,8 +76,10 @@ export function portsOfAll(
       healthPort(service) ??
       (isMain && built?.hasPorts !== true ? ofTable : undefined);
     const implied = impliedPort(service, services, environments);
-    const number = stated ?? declared[0]?.number ?? implied;
-    if (number === undefined) return [name, []];
+    const usual = stated ?? declared[0]?.number ?? implied;
+    if (usual === undefined) return [name, []];
+    const set = portsOfVariable(service, image, environments);
+    const number = set.includes(usual) ? usual : (given[name] ?? set[0] ?? usual);
     const same = [...all, ...declared].filter((port) => port.number === number);
     const main =
       same.find(({ protocol, published }) => protocol === "TCP" && published !== undefined) ??
@@ -88,6 +92,15 @@ export function portsOfAll(
     return [name, [first, ...all.filter((port) => port !== main)]];
   });
   return new Map(found.filter(([, ports]) => ports.length > 0));
+}
+
+/** The ports that a variable such as PGPORT gives a known image, in the Compose file or in a Dockerfile that extends the image. */
+function portsOfVariable(service: Service, image: string | undefined, environments: Environments): number[] {
+  const env = { ...variablesOf(service.image?.built?.own.Env), ...environments.get(service.name)?.values };
+  const value = portVariablesOf(image)
+    .map((name) => env[name])
+    .find(Boolean);
+  return value === undefined ? [] : listeningPorts(value, [commandOf(service).join(" "), ...(service.strings ?? [])]);
 }
 
 /** The port that Compose's health check requests. */

@@ -20,3 +20,4 @@ export * from "./known-images.ts";
 export { fullName, type ImageName, parseImage, zeroDigest } from "./parse-image.ts";
 export { postgresData, postgresHome, postgresRequirements } from "./postgres-data.ts";
 export { startsWithHost, hasDigest, isTrusted, repositoryOf, trustedReferences } from "./trusted-images.ts";
+export { listeningPorts } from "./listening-ports.ts";

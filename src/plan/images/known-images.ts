@@ -4,6 +4,8 @@ import { parseImage } from "./parse-image.ts";
 export interface KnownImage {
   /** The port that it listens on. Undefined if the same image also runs workers, which do not listen. */
   readonly port?: number | undefined;
+  /** Variables that set another port. */
+  readonly portFrom?: readonly string[] | undefined;
   /** Protocol of that port. @default http */
   readonly protocol?: "tcp" | "grpc" | undefined;
   /** Additional HTTP ports. */

@@ -1,5 +1,5 @@
 import { type DatabaseEngine, databaseServer, isInDirectory, mountHolding } from "../images/index.ts";
-import { workloadNames } from "../services/index.ts";
+import { servicePortOf, workloadNames } from "../services/index.ts";
 import type { DumpCommands } from "./volume-backup-script.ts";
 import type { BackedUpService, ClaimBackup } from "./volume-backup.ts";
 
@@ -9,6 +9,8 @@ export interface DatabaseDump {
   /** DNS name and port of the server that has the claim. */
   readonly host: string;
   readonly port: number;
+  /** The port at `host`, if that is a Service which has another one. @default port */
+  readonly servicePort?: number;
   /** Whether the server may refuse to initialize a volume that has a hidden file in its root. */
   readonly needsEmptyVolume: boolean;
 }
@@ -63,5 +65,13 @@ export function dumpOf(
   const host = ordinal === undefined ? name : `${name}-${ordinal}.${headless ? name : workloadNames(name).peers}`;
   const needsEmptyVolume =
     database === "postgres" ? (databaseVolume(service)?.isInRoot ?? true) : typeof database !== "string";
-  return { database, host, port, needsEmptyVolume };
+  const servicePort =
+    ordinal === undefined && !headless
+      ? servicePortOf({
+          port,
+          servicePort: service.servicePort,
+          expose: service.expose as { readonly port: number } | undefined,
+        })
+      : port;
+  return { database, host, port, ...(servicePort !== port && { servicePort }), needsEmptyVolume };
 }

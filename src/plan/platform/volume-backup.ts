@@ -22,6 +22,8 @@ export interface BackedUpService
   readonly command?: readonly unknown[] | undefined;
   readonly args?: readonly unknown[] | undefined;
   readonly port?: number | undefined;
+  readonly servicePort?: number | undefined;
+  readonly expose?: object | undefined;
   readonly user?: string | undefined;
   readonly volumes?: Readonly<Record<string, BackedUpVolume>> | undefined;
 }
