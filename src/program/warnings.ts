@@ -15,6 +15,7 @@ import { hostServiceWarnings, ignoredAnnotationWarnings, ingressHints } from "..
 import { missingAddonWarnings } from "../config/missing-addons.ts";
 import { runnerOf } from "../config/runner.ts";
 import type { StackConfig } from "./load-config.ts";
+import { openAccessWarnings } from "../plan/monitoring/index.ts";
 import { asAdvice } from "../system/advice.ts";
 import { advise, adviseForProduction } from "./advise.ts";
 import { planControlPlane } from "../plan/control-plane/index.ts";
@@ -25,6 +26,8 @@ export function logWarnings(config: StackConfig): void {
   const { dataWarnings = [], controlPlane } = config;
   const dangers = [...config.plainSecrets, backupSilence(config) ?? []].flat().map(formatProblem);
   for (const warning of [...dataWarnings, ...dangers]) void pulumi.log.warn(warning);
+  if (controlPlane.mode !== "kubeadm" || !controlPlane.local)
+    for (const problem of openAccessWarnings(config.monitoring)) void pulumi.log.warn(formatProblem(problem));
   const silence = alertSilence(config);
   adviseForProduction([...(silence === undefined ? [] : [formatProblem(silence)]), ...workloadWarnings(config)]);
   if (controlPlane.mode === "kubeadm" && !controlPlane.local)

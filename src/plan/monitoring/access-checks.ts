@@ -1,6 +1,6 @@
 import { claimName, type Explanation, list, type Problem, problemAt } from "../util/index.ts";
 import { type IngressConfig, tlsPortProblem } from "../ingress/index.ts";
-import { type ReachedPart, reachedParts } from "../catalog/index.ts";
+import { type ExposedPart, exposedParts, type ReachedPart, reachedParts } from "../catalog/index.ts";
 
 interface Reached {
   readonly enabled: boolean;
@@ -42,6 +42,27 @@ export function accessProblems(monitoring: AccessOptions, context: AccessContext
     ...hostnameProblems(reached, context),
     ...(monitoring.signIn === undefined ? [] : signInProblems(monitoring.signIn, monitoring.grafana, context)),
   ];
+}
+
+interface Exposed {
+  readonly enabled: boolean;
+  readonly expose?: { readonly port: number } | undefined;
+  readonly anonymousViewers?: boolean;
+}
+
+/** The components that `expose` publishes without a login. A load balancer may be private, so these are not refused. */
+export function openAccessWarnings(monitoring: Readonly<Record<ExposedPart, Exposed>>): Problem[] {
+  return exposedParts.flatMap((part) => {
+    const { enabled, expose, anonymousViewers } = monitoring[part];
+    if (!enabled || expose === undefined || (part === "grafana" && anonymousViewers !== true)) return [];
+    const instead =
+      part === "loki" ? "read the logs with npx quorum logs" : `use npx quorum open, or an ingress with ${key}.signIn`;
+    return problemAt(`${key}.${part}.expose`, {
+      value: `port ${expose.port}`,
+      rule: `${part} has no login there, so everyone who reaches its load balancer can ${part === "alertmanager" ? "read and silence alerts" : "read all its data"}`,
+      fix: `unless that is private, ${part === "grafana" ? "remove anonymousViewers" : `remove expose, and ${instead}`}`,
+    });
+  });
 }
 
 function ingressProblems(

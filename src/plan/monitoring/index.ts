@@ -16,3 +16,4 @@ export { textfileDirectory, textfileMount, nodeExporterFlags, rootMount } from "
 export { datasourceAddress, datasourceSecrets, datasourceUid, type OwnDatasource } from "./own-datasources.ts";
 export { pageSources, withPageImage } from "./page-image.ts";
 export { planSite, type SiteLinks, type SiteStack } from "./dashboards-site.ts";
+export { openAccessWarnings } from "./access-checks.ts";
