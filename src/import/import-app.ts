@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { isDevelopment } from "../../policy/check-policy.ts";
 import { imageCatalog } from "../config/catalog.ts";
 import { workspace } from "../engine/stack-file/load-stack.ts";
 import { imageReference } from "../plan/images/index.ts";
@@ -9,10 +10,11 @@ import { dockerBuild, dockerImage, dockerVolumes } from "./images/docker-command
 import type { readImages } from "./images/read-images.ts";
 import { type Ask, choose } from "./sources/choices.ts";
 import type { Source } from "./sources/sources.ts";
-import type { ClusterChoice } from "./stack/cluster-choice.ts";
+import { type ClusterChoice, isOnServers, isOnThisMachine } from "./stack/cluster-choice.ts";
 import { clusterFacts } from "./stack/cluster-facts.ts";
 import { withDomains } from "./stack/domains.ts";
 import { keepOutOfBuilds } from "./stack/ignore-files.ts";
+import { withoutLocalEnv } from "./stack/local-env.ts";
 import { writeStack, type Written } from "./stack/write-stack.ts";
 import { privateArgumentsOf } from "./translate/stack-builds.ts";
 import { servicesOf, translateCompose, type Translation, type UserInput } from "./translate/translate.ts";
@@ -35,18 +37,29 @@ export interface ImportRequest {
 }
 
 /** Writes the stack file for an app: loads what the user has chosen, reads its images, translates it, and writes the result. */
-export async function importApp(request: ImportRequest): Promise<Written> {
-  const { stack, source, say } = request;
-  const chosen = await load(request);
-  const cluster = { ...request.cluster, ...(await clusterFacts(stack, request.cluster)) };
+export async function importApp(given: ImportRequest): Promise<Written> {
+  const { stack, source, say } = given;
+  const chosen = await load(given);
+  const cluster = { ...given.cluster, ...(await clusterFacts(stack, given.cluster)) };
   const { platforms, apart: namespace, hasRegistry = false } = cluster;
-  const input = { ...chosen, stack, platforms, namespace, hasRegistry };
+  const stated = { ...chosen, stack, platforms, namespace, hasRegistry };
+  const env =
+    source?.kind === "compose" && servesOthers(stack, cluster)
+      ? withoutLocalEnv(source, stated, workspace.root)
+      : undefined;
+  env?.notes.forEach((note) => say(note));
+  const request = { ...given, source: env?.source ?? source };
+  const input = { ...stated, ...(env && { shell: env.shell }) };
   const { digests, canPullGrafana, ...known } = await readImagesOf(request, input, cluster);
-  const translated = await translate(request, { ...input, ...known });
+  const translated = await translate(request, { ...input, ...known }, env?.withhold);
   const app = cluster.domains === undefined ? translated : await withDomains(translated, cluster.domains, request.ask);
   const directory = source?.kind === "compose" ? source.directory : ".";
   return writeStack(stack, app, { cluster: { ...cluster, canPullGrafana }, digests, directory, say });
 }
+
+/** Whether a stack is for production, or for anything else but the work on this machine. */
+const servesOthers = (stack: string, cluster: ClusterChoice): boolean =>
+  /^prod/i.test(stack) || isOnServers(cluster) || (!isDevelopment(stack) && !isOnThisMachine(cluster));
 
 /** The services and stages to deploy, and the variables with the answers for those that have no value. */
 async function load({ source, ask, ...requested }: ImportRequest): Promise<UserInput> {
@@ -106,9 +119,13 @@ async function readImagesOf(
 }
 
 /** The app's sections, after questions for the ports that neither the Compose file nor the images have. */
-async function translate({ source, ask }: ImportRequest, input: UserInput): Promise<Translation> {
+async function translate(
+  { source, ask }: ImportRequest,
+  input: UserInput,
+  finish: (app: Translation, answered: UserInput) => Translation = (app) => app,
+): Promise<Translation> {
   const first = appOf(source, input);
-  if (ask === undefined || first.open.ports.length === 0) return first;
+  if (ask === undefined || first.open.ports.length === 0) return finish(first, input);
   const answers = { ports: {} as Record<string, number>, jobs: [] as string[], withoutPort: first.open.ports };
   for (const name of first.open.ports) {
     let answer = (await ask(`Port that ${name} listens on (empty for none, job if it runs once): `)).trim();
@@ -117,7 +134,8 @@ async function translate({ source, ask }: ImportRequest, input: UserInput): Prom
     if (answer === "job") answers.jobs.push(name);
     else if (answer !== "") answers.ports[name] = Number(answer);
   }
-  return appOf(source, { ...input, ...answers });
+  const answered = { ...input, ...answers };
+  return finish(appOf(source, answered), answered);
 }
 
 /** The app's sections of a stack's file, from any source. */

@@ -28,16 +28,20 @@ export function stateInContext(
   const others = entriesBelow(context, "", rules).filter((path) => basename(path) === ".quorum");
   const sent = [...new Set([...(isBelow ? [own] : []), ...others])].find(isSent);
   if (sent === undefined) return undefined;
-  const file = existsSync(`${dockerfile}.dockerignore`) ? `${dockerfile}.dockerignore` : join(context, ".dockerignore");
+  const file = ignoreFileOf(context, dockerfile);
   const line = basename(sent) === ".quorum" ? "**/.quorum" : sent;
   return `the build context ${context} includes ${sent}/, whose kubeconfigs, keys and secrets could end up in the image; add the line ${line} at the end of ${file}`;
 }
+
+/** The file with the rules of a build context, which need not exist. */
+export const ignoreFileOf = (context: string, dockerfile: string): string =>
+  existsSync(`${dockerfile}.dockerignore`) ? `${dockerfile}.dockerignore` : join(context, ".dockerignore");
 
 const realPath = (path: string): string =>
   existsSync(path) ? realpathSync(path) : join(realPath(dirname(path)), basename(path));
 
 /** Paths below a directory of the context, except in directories that are excluded as a whole or have no project. */
-function entriesBelow(context: string, directory: string, rules: IgnoreRules): string[] {
+export function entriesBelow(context: string, directory: string, rules: IgnoreRules): string[] {
   const isSkipped =
     (directory !== "" && rules.prunes(directory)) || ["node_modules", ".git"].includes(basename(directory));
   // The build reports a directory that it needs and cannot read.

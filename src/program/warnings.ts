@@ -15,6 +15,8 @@ import { hostServiceWarnings, ignoredAnnotationWarnings, ingressHints } from "..
 import { missingAddonWarnings } from "../config/missing-addons.ts";
 import { runnerOf } from "../config/runner.ts";
 import type { StackConfig } from "./load-config.ts";
+import { envFileWarnings } from "./env-in-context.ts";
+import { projectRoot } from "../roots/index.ts";
 import { openAccessWarnings } from "../plan/monitoring/index.ts";
 import { asAdvice } from "../system/advice.ts";
 import { advise, adviseForProduction } from "./advise.ts";
@@ -26,6 +28,7 @@ export function logWarnings(config: StackConfig): void {
   const { dataWarnings = [], controlPlane } = config;
   const dangers = [...config.plainSecrets, backupSilence(config) ?? []].flat().map(formatProblem);
   for (const warning of [...dataWarnings, ...dangers]) void pulumi.log.warn(warning);
+  for (const warning of envFileWarnings(config.images.builds, projectRoot)) void pulumi.log.warn(warning);
   if (controlPlane.mode !== "kubeadm" || !controlPlane.local)
     for (const problem of openAccessWarnings(config.monitoring)) void pulumi.log.warn(formatProblem(problem));
   const silence = alertSilence(config);

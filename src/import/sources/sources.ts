@@ -28,6 +28,8 @@ export interface ComposeSource {
   readonly files: ProjectFiles;
   /** Path of its directory relative to the stack's file. */
   readonly directory: string;
+  /** Absolute paths of the files of `--env-file`. @default none */
+  readonly envFiles?: readonly string[];
   /** Says which files are read, and which are not, unless that is obvious. */
   readonly note?: string | undefined;
 }
@@ -69,9 +71,10 @@ export function openSource(given: string | readonly string[], reading: Reading):
   const missing = envFiles.find((path) => statSync(path, { throwIfNoEntry: false })?.isFile() !== true);
   if (missing !== undefined) throw new Error(`--env-file is ${missing}, but that file does not exist`);
   const source = findSource([given].flat(), reading);
-  if (envFiles.length > 0 && source.kind !== "compose")
+  if (envFiles.length === 0) return source;
+  if (source.kind !== "compose")
     throw new Error("--env-file is for a Compose file or a Dockerfile, but --from has neither; remove it");
-  return source;
+  return { ...source, envFiles: envFiles.map((path) => resolve(path)) };
 }
 
 function findSource(all: readonly string[], reading: Reading): Source {

@@ -5,6 +5,8 @@ import { ignoreRules } from "../../../components/image/ignore-rules.ts";
 import { readTextFile } from "../../config/text-file.ts";
 import { contextsOf } from "../../engine/images/image-job.ts";
 import { list, mapOf, valueAt } from "../../plan/util/index.ts";
+import { copiedEnvFiles, type WrittenBuild } from "../../program/env-in-context.ts";
+import { ignoreFileOf } from "../../program/state-in-context.ts";
 import { pathFrom } from "../../system/files.ts";
 import { runProcess } from "../../system/process.ts";
 import { builtStage } from "../images/dockerfile.ts";
@@ -66,6 +68,7 @@ export function keepOutOfBuilds(project: string, images: unknown, hidden: readon
       "Pulumi*.yaml",
       "cluster.*.yaml",
       "quorum.?js",
+      "quorum-charts",
       ...(copiesModules(project, text) ? [] : ["node_modules"]),
     ];
     const ofProject = below === "" ? own : [...own, "package*.json", "quorum-*.tgz"].map((name) => `${below}/${name}`);
@@ -77,9 +80,56 @@ export function keepOutOfBuilds(project: string, images: unknown, hidden: readon
     const lines = [...(below.startsWith("..") ? [] : ofProject), ...secrets].filter(
       (line) => !rules.ignores(line.replace("*", "x").replace("?", "m")),
     );
-    const ignoreFile = [`${dockerfile}.dockerignore`].find(existsSync) ?? join(context, ".dockerignore");
+    const ignoreFile = ignoreFileOf(context, dockerfile);
     return append(project, ignoreFile, lines);
   });
+}
+
+/**
+ * Keeps untracked env files out of the images of an imported app. One that a Dockerfile names stays, as its build would fail.
+ *
+ * @returns messages for the user
+ */
+export function keepEnvOutOfBuilds(project: string, images: unknown): string[] {
+  const dockerfiles = contextsIn(project, images);
+  return Object.values(mapOf(valueAt(images, ["builds"])))
+    .flatMap((build) =>
+      copiedEnvFiles(build as WrittenBuild, project).flatMap(({ context, ignoreFile, paths }) => {
+        const texts = dockerfiles.flatMap((each) => (each.context === context ? each.text : []));
+        const unnamed = paths.filter((path) => !texts.some((text) => namesFile(text, path)));
+        return append(
+          project,
+          ignoreFile,
+          unnamed.map((path) => path.replace(/[[*?\\]|^[!#]/g, "\\$&")),
+        );
+      }),
+    )
+    .map(
+      (line) =>
+        `${line}, as untracked env files must not get into an image; if the app reads one, set its variables in env or secrets.env`,
+    );
+}
+
+/** Names the Git histories that get into an image. They are not excluded, as builds derive versions from them without saying so. */
+export function copiedHistories(project: string, images: unknown): string[] {
+  const notes = contextsIn(project, images).flatMap(({ context, dockerfile, text }) =>
+    existsSync(join(context, ".git")) && isUsed(".git", text) && !ignoreRules(context, dockerfile).ignores(".git")
+      ? `the build copies .git, with the whole history; unless it needs that, add .git to ${relative(project, ignoreFileOf(context, dockerfile))}`
+      : [],
+  );
+  return [...new Set(notes)];
+}
+
+/** Whether an instruction has the name of an env file, or a pattern for such files. */
+function namesFile(dockerfile: string, path: string): boolean {
+  const words = dockerfile
+    .replace(/^\s*#.*/gm, "")
+    .replace(/\$(\{[^}]*\}|\w+)/g, "*")
+    .split(/[\s"',;=[\]()]+/);
+  return words.some(
+    (word) =>
+      word.includes("env") && posix.matchesGlob(posix.basename(path), posix.basename(word)) && !word.endsWith("/*"),
+  );
 }
 
 /** Whether a Dockerfile reads a path of its context. A `.env` that only comes with all files is mounted instead. */

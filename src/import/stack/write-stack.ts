@@ -3,7 +3,8 @@ import { join, relative, resolve } from "node:path";
 import { stringify } from "yaml";
 import { newestEdition } from "../../config/schema/editions.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
-import { count, list, mapOf } from "../../plan/util/index.ts";
+import { count, list, mapOf, valueAt, withoutKeys } from "../../plan/util/index.ts";
+import { envFileWarnings, type WrittenBuild } from "../../program/env-in-context.ts";
 import { pathFrom, writePrivate } from "../../system/files.ts";
 import { installedPackage } from "../../system/package-manager.ts";
 import { packageRoot, projectRoot } from "../../system/paths.ts";
@@ -14,7 +15,8 @@ import type { Translation } from "../translate/translate.ts";
 import { type ClusterChoice, isOnThisMachine, withCluster } from "./cluster-choice.ts";
 import { withDigests } from "./digests.ts";
 import { withFreePorts } from "./free-ports.ts";
-import { keepOutOfBuilds } from "./ignore-files.ts";
+import { copiedHistories, keepEnvOutOfBuilds, keepOutOfBuilds } from "./ignore-files.ts";
+import { missingValues } from "./local-env.ts";
 import { withLikes } from "./like.ts";
 import { stackText } from "./stack-file-text.ts";
 import { stackFile } from "../../config/stack-paths.ts";
@@ -57,10 +59,23 @@ export async function writeStack(
     );
   const todos = withoutInherited([...app.todos, ...placed.todos, ...publicPorts(sections, cluster)], sections);
   const pathOf = (path: string) => resolve(workspace.root, directory, path);
-  const saved = saveSecrets(stack, shortened.secrets);
+  const { withheld = [] } = app;
+  const saved = [
+    ...saveSecrets(stack, withoutKeys(shortened.secrets, ...withheld)),
+    ...missingValues(
+      stack,
+      Object.entries(shortened.secrets).filter(([key]) => withheld.includes(key)),
+    ),
+  ];
   for (const [name, text] of Object.entries(app.created)) writeFileSync(pathOf(name), text, { flag: "wx" });
   const created = Object.keys(app.created).map((name) => relative(workspace.root, pathOf(name)));
   const ignored = keepOutOfBuilds(workspace.root, sections["images"], app.private.map(pathOf));
+  ignored.push(
+    ...keepEnvOutOfBuilds(workspace.root, sections["images"]),
+    ...copiedHistories(workspace.root, sections["images"]),
+  );
+  const builds = mapOf(valueAt(sections, ["images", "builds"])) as Record<string, WrittenBuild>;
+  todos.push(...envFileWarnings(builds, workspace.root).map((text) => ({ service: undefined, text })));
   const text = stackText([`yaml-language-server: $schema=${schemaPath()}`], sections, todos);
   writeFileSync(stackFile(workspace, { stack }), text, { flag: "wx" });
   const ofBuilds =

@@ -142,7 +142,7 @@ function reportBuild({ name, keys }: Service, { files, hasChosenStage, report }:
   if (isCopied && Boolean(files.text(env)) && files.committed(env) === undefined)
     report(
       name,
-      "its Dockerfile copies {} into the image, and so into the registry; list it in .dockerignore, and set its variables here",
+      "its Dockerfile copies {} into the image unless .dockerignore lists it; set the variables that the app reads from it here",
       env,
     );
 }

@@ -74,6 +74,8 @@ export interface Translation {
   readonly todos: readonly Todo[];
   /** For the secrets file: values by their keys in the stack file. */
   readonly secrets: Variables;
+  /** Keys of `secrets` whose values are not meant for this stack. @default none */
+  readonly withheld?: readonly string[];
   /** The contents of new files for builds, by their names in the Compose file's directory. */
   readonly created: Variables;
   /** Paths from there that must not get into an image along with code. */

@@ -46,7 +46,7 @@ describe("new --from STACK", { timeout: 120_000 }, () => {
     "Pulumi.dev.yaml": dev,
     ".quorum/secrets.dev.yaml": "services.web.secrets.env.API_KEY: value-of-dev\n",
     Dockerfile: "FROM node:24-slim\nCOPY . .\n",
-    ".dockerignore": ".quorum\n.pulumi\nPulumi*.yaml\ncluster.*.yaml\nquorum.?js\nnode_modules\n",
+    ".dockerignore": ".quorum\n.pulumi\nPulumi*.yaml\ncluster.*.yaml\nquorum.?js\nquorum-charts\nnode_modules\n",
   };
   const filesIn = (directory: string): Record<string, string> =>
     Object.fromEntries(
