@@ -16,6 +16,8 @@ export interface PolicyObject {
 
 /** An object, with its resource options for the engine. */
 export interface PolicyResource {
+  /** The object with `unset:` in place of the values of declared secrets, as a render has it. @default the object */
+  readonly rendered?: PolicyObject | undefined;
   readonly object: PolicyObject;
   /** Whether it is retained when the stack is deleted; undefined if the engine does not report it. */
   readonly kept?: boolean | undefined;
@@ -120,7 +122,7 @@ export interface Finding {
   readonly text: string;
   /** Whether the cluster rejects it, regardless of the stack's exceptions. */
   readonly refused?: boolean | undefined;
-  /** Whether it is advisory even if its rule is mandatory, as the stack's edition did not have it. @default false */
+  /** Whether it is advisory even if its rule is mandatory, as stacks with it were accepted before. @default false */
   readonly isAdvisory?: boolean | undefined;
 }
 

@@ -9,6 +9,7 @@ import { createAccount, needsToken } from "../workload/account.ts";
 import type { PlacementArgs, ResourceArgs, SecretArgs, WorkloadArgs } from "../workload/args.ts";
 import { inOrder } from "../workload/environment.ts";
 import { type WorkloadFiles, workloadFiles } from "../workload/workload-files.ts";
+import { type InlineOwner, moveInlineSecrets } from "../workload/inline-secrets.ts";
 import { mergedPod } from "../workload/pod-template.ts";
 import { processOf } from "../workload/container-process.ts";
 import { claimedVolumes } from "../workload/volumes.ts";
@@ -112,6 +113,8 @@ export interface JobParts {
   readonly claimed: readonly k8s.types.input.core.v1.Volume[];
   /** The script of `call`. */
   readonly script: k8s.core.v1.ConfigMap | undefined;
+  /** @default inline secrets stay in the pod template */
+  readonly owner?: InlineOwner;
 }
 
 /** Creates the ServiceAccount of a job's pods, the Secret of their environment, and the script of `call`. */
@@ -128,7 +131,8 @@ export function createJobParts(name: string, args: JobArgs, parent: pulumi.Resou
     );
   const files = workloadFiles(name, jobName, args, parent, labels);
   const claimed = claimedVolumes(name, jobName, args, parent);
-  return { name: jobName, labels, account, script, files, claimed };
+  const owner = { resource: name, metadata: { name: jobName, namespace, labels }, parent };
+  return { name: jobName, labels, account, script, files, claimed, owner };
 }
 
 /** The pods of a job, which have no clients. */
@@ -139,7 +143,8 @@ export function podsOf({ name }: JobParts, args: JobArgs): ConnectablePods {
 /** A single run. Retries use new pods, so that the logs of each are kept. */
 export function jobSpec(args: JobArgs, parts: JobParts): k8s.types.input.batch.v1.JobSpec {
   const deadline = deadlineOf(args, parts.name);
-  const spec = mergePod({ ...podSpec(args, parts), ...deadline.pod }, args, mergedPod(parts.name));
+  const merged = mergePod({ ...podSpec(args, parts), ...deadline.pod }, args, mergedPod(parts.name));
+  const spec = parts.owner ? moveInlineSecrets(merged, parts.files.inline, parts.owner).spec : merged;
   const { podFailurePolicy, ...limits } = deadline.job;
   // The policy replaces an evicted pod without counting it, which would send the request again.
   const isSentOnce = args.call?.onlyUnsent === true && args.backoffLimit === 0;

@@ -24,6 +24,8 @@ import { needsToken } from "./account.ts";
 import type { PlacementArgs, WorkloadArgs } from "./args.ts";
 import { environment } from "./environment.ts";
 import type { WorkloadFiles } from "./workload-files.ts";
+import { type InlineOwner, moveInlineSecrets } from "./inline-secrets.ts";
+import { publicHash } from "../platform/shown-hash.ts";
 import { processOf } from "./container-process.ts";
 
 type PodSpec = k8s.types.input.core.v1.PodSpec;
@@ -60,6 +62,20 @@ export function podTemplate(
       podSpec(parts, plan, args),
     ),
   };
+}
+
+/** The template with its inline secrets in a Secret, and the annotation that starts a rollout when one of them changes. */
+export function withoutInlineSecrets(
+  template: k8s.types.input.core.v1.PodTemplateSpec,
+  { inline }: WorkloadFiles,
+  owner: InlineOwner,
+): { readonly template: k8s.types.input.core.v1.PodTemplateSpec; readonly hashes: WorkloadFiles["annotations"] } {
+  const { spec, secrets } = moveInlineSecrets(template.spec as PodSpec, inline, owner);
+  if (Object.keys(secrets).length === 0) return { template, hashes: {} };
+  const scope = pulumi.interpolate`${owner.metadata.namespace}/${owner.metadata.name}`;
+  const hashes = { "quorum.dev/inline-secret-hash": publicHash(secrets, scope) };
+  const metadata = template.metadata as { readonly annotations?: object };
+  return { template: { metadata: { ...metadata, annotations: { ...metadata.annotations, ...hashes } }, spec }, hashes };
 }
 
 /** How a user's Kubernetes fields are merged over the pod's. */

@@ -1,10 +1,11 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { contentHash } from "../../src/plan/util/index.ts";
+import { contentHash, withoutKeys } from "../../src/plan/util/index.ts";
 import { fileKey, placeFiles, versionedName, workloadNames } from "../../src/plan/services/index.ts";
 import { opaqueSecret, secretVariables } from "../platform/secret-environment.ts";
 import { publicHash } from "../platform/shown-hash.ts";
 import type { WorkloadArgs } from "./args.ts";
+import { type InlineFiles, isInlineSecret } from "./inline-secrets.ts";
 import { authorityDirectories } from "./tracing.ts";
 
 type Strings = Readonly<Record<string, pulumi.Input<string>>>;
@@ -22,6 +23,8 @@ export interface WorkloadFiles {
   }[];
   /** Annotations of the pods: they change with the content, and so start a rollout. */
   readonly annotations: Readonly<Record<string, pulumi.Input<string>>>;
+  /** @default no file of `config` is secret */
+  readonly inline?: InlineFiles;
 }
 
 /** Creates the ConfigMap and the Secrets of a service, under names that stay the same when their content changes. */
@@ -42,13 +45,12 @@ export function workloadFiles(
   const config = nonEmpty(args.config);
   const secretEnv = nonEmpty(secrets.env);
   const secretFiles = nonEmpty(secrets.files);
+  const inline = Object.entries(config ?? {}).flatMap(([file, text]) => (isInlineSecret(text) ? { file, text } : []));
+  const plain = withoutKeys(config ?? {}, ...inline.map(({ file }) => file));
   const configMap =
     config &&
-    new k8s.core.v1.ConfigMap(
-      `${name}-config`,
-      { metadata: metadata(objects.config), data: byKey(config) },
-      { parent },
-    );
+    new k8s.core.v1.ConfigMap(`${name}-config`, { metadata: metadata(objects.config), data: byKey(plain) }, { parent })
+      .metadata.name;
   const env = secretVariables(`${name}-secret-env`, metadata(objects.secretEnv), secrets, parent);
   const fileSecret = opaqueSecret(
     `${name}-secret-files`,
@@ -58,10 +60,16 @@ export function workloadFiles(
   );
   return {
     env,
+    ...(inline.length > 0 && {
+      inline: {
+        configMap: [objects.config, configMap],
+        byKey: Object.fromEntries(inline.map(({ file, text }) => [fileKey(file), text])),
+      },
+    }),
     folders: [
       ...(configMap
         ? placed("config", names.configPath, config, (items) => ({
-            configMap: { name: configMap.metadata.name, ...items },
+            configMap: { name: configMap, ...items },
           }))
         : []),
       ...(fileSecret
@@ -72,7 +80,7 @@ export function workloadFiles(
       ...authorityDirectories(args),
     ],
     annotations: {
-      ...(config && { "quorum.dev/config-hash": pulumi.output(config).apply(contentHash) }),
+      ...(config && { "quorum.dev/config-hash": pulumi.output(plain).apply(contentHash) }),
       ...((secretEnv ?? secretFiles) && {
         "quorum.dev/secret-hash": publicHash(
           byKind({ env: secretEnv ?? {}, files: secretFiles ?? {} }),

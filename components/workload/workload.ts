@@ -18,7 +18,7 @@ import { createAccount, needsToken } from "./account.ts";
 import type { WorkloadArgs } from "./args.ts";
 import { type Controller, createController } from "./controller.ts";
 import { workloadFiles } from "./workload-files.ts";
-import { podTemplate } from "./pod-template.ts";
+import { podTemplate, withoutInlineSecrets } from "./pod-template.ts";
 import { createScaling } from "./scaling.ts";
 import { outsideServiceArgs, peersArgs, serviceArgs, versionServiceArgs } from "./service.ts";
 import { claimedVolumes } from "./volumes.ts";
@@ -75,7 +75,12 @@ export class Workload extends pulumi.ComponentResource {
       // Without an old pod that serves meanwhile, a trial would only prolong the outage.
       const keepsOldPod = plan.kind === "Deployment" && plan.rollOut === "one-by-one";
       const isOnTrial = args.trial === true && keepsOldPod && onlyConnects(probes);
-      const template = podTemplate({ ...common, files: ownFiles, version, changes, isOnTrial }, plan, own);
+      const metadata = { ...identity, name: versionedName(serviceName, version), namespace: args.namespace };
+      const { template, hashes } = withoutInlineSecrets(
+        podTemplate({ ...common, files: ownFiles, version, changes, isOnTrial }, plan, own),
+        ownFiles,
+        { resource: workloadName, metadata, parent: this },
+      );
       const controller = createController(
         { ...common, name: workloadName, version, template, isProbed, isOnTrial },
         plan,
@@ -83,7 +88,7 @@ export class Workload extends pulumi.ComponentResource {
         after(dependsOn),
       );
       const scale = () => createScaling(workloadName, controller, plan, { ...own, serviceName, version }, parent);
-      return { version, controller, template, scale };
+      return { version, controller, template, hashes, scale };
     };
     // A Service selects a version once that is ready, and other versions start once it no longer selects them.
     const all = workloadsOf(args);
@@ -105,7 +110,7 @@ export class Workload extends pulumi.ComponentResource {
     );
     this.#service = services[0];
     this.podSpec = workloads[0]?.template.spec as k8s.types.input.core.v1.PodSpec;
-    this.fileHashes = files.annotations;
+    this.fileHashes = { ...files.annotations, ...workloads[0]?.hashes };
     this.controllers = workloads.map(({ controller }) => controller);
     for (const { version, controller } of workloads) {
       if (version === undefined) continue;

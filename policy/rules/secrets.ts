@@ -1,4 +1,4 @@
-import { listOf, mapOf, secretIn, secretName } from "../../src/plan/util/index.ts";
+import { listOf, mapOf, secretIn, secretName, stringsIn } from "../../src/plan/util/index.ts";
 import { allContainers, type ContainerAtPath, finding, objectsOf, textOf } from "../object-fields.ts";
 import type { Finding, PolicyObject, StackRule } from "../rule-types.ts";
 
@@ -7,11 +7,27 @@ export const noPlainSecrets: StackRule = {
   scope: "object",
   description:
     "Secret values are only in Secrets: never in a pod's environment variables or arguments, nor in a ConfigMap.",
-  check: (input) => [
-    ...objectsOf(input, "ConfigMap").flatMap(configMapFindings),
-    ...allContainers(input).flatMap((container) => [...variableFindings(container), ...commandFindings(container)]),
-  ],
+  check: (given) => {
+    const resources = given.resources.map((item) => ({ ...item, object: item.rendered ?? item.object }));
+    const input = { ...given, resources };
+    const found = [
+      ...objectsOf(input, "ConfigMap").flatMap(configMapFindings),
+      ...allContainers(input).flatMap((container) => [...variableFindings(container), ...commandFindings(container)]),
+    ];
+    const declared = resources.flatMap(({ object }) => declaredFindings(object));
+    return [...found, ...declared.filter(({ object }) => !found.some((other) => other.object === object))];
+  },
 };
+
+/** Declared secrets in fields that quorum cannot fill from a Secret, such as annotations, patches and the objects of charts. */
+function declaredFindings(object: PolicyObject): Finding[] {
+  if (object.kind === "Secret") return [];
+  const text =
+    "has a value that is declared as a secret, but everyone who can view this object can read it; let the process read it from a Secret, or write it in plain text (docs/apps/secrets.md#secrets-among-plain-values)";
+  return stringsIn(object)
+    .filter((item) => /unset:\w/.test(item.text))
+    .map(({ path }) => ({ ...finding(object, path.join("."), text), isAdvisory: true }));
+}
 
 const byName = "a secret by its name";
 
@@ -59,7 +75,7 @@ function isSecretOption(part: string, next = ""): boolean {
   return secretName.test(name) && isLiteral(value) && !value.startsWith("-");
 }
 
-/** A path to a file, a reference to a variable, a placeholder of a render, or a word such as `true` is not a secret. */
+/** A path to a file, a reference to a variable, or a word such as `true` is not a secret. */
 function isLiteral(text: string): boolean {
-  return text !== "" && !/^(\/|unset:|\$[({A-Za-z_])/.test(text) && !/^(true|false|\d+)$/.test(text);
+  return text !== "" && !/^(\/|\$[({A-Za-z_])/.test(text) && !/^(true|false|\d+)$/.test(text);
 }

@@ -63,6 +63,13 @@ export function encryptedOf(values: Readonly<Record<string, string>>): readonly 
   return text === undefined ? undefined : (parseJson(text, key) as ValuePath[]);
 }
 
+const inPlaceKey = "quorum-run:secretsInPlace";
+
+/** Tells the program to leave secret variables, arguments and files of `config` in the pod template and the ConfigMap. */
+export const secretsInPlace: Readonly<Record<string, string>> = { [inPlaceKey]: "true" };
+
+export const keepsSecretsInPlace = (values: Readonly<Record<string, string>>): boolean => inPlaceKey in values;
+
 /** A configuration with information about its encrypted values. */
 export interface StoredConfig {
   readonly raw: Raw;

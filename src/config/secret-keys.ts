@@ -44,11 +44,12 @@ export const whereEncrypted = [
     `${item}.args.*` as const,
     `${item}.command.*` as const,
     `${item}.config.*` as const,
-    `${item}.container.env.*.value` as const,
     `${item}.env.*` as const,
+    `${item}.env.*.value` as const,
     `${item}.labels.*` as const,
-    `${item}.pod.containers.*.env.*.value` as const,
-    `${item}.pod.initContainers.*.env.*.value` as const,
+    ...(["container", "pod.containers.*", "pod.initContainers.*"] as const).flatMap((container) =>
+      (["args.*", "command.*", "env.*.value"] as const).map((field) => `${item}.${container}.${field}` as const),
+    ),
   ]),
   "images.builds.*.args.*",
 ] as const;
@@ -85,6 +86,12 @@ export const always = steps([...secrets, ...partlySecret]);
 export function isSecretKey(path: ValuePath): boolean {
   return isAt(path, [...always, ...steps(whereEncrypted)]);
 }
+
+/** Whether components keep the value at a path in a Secret, even if it is not encrypted. */
+export const isAlwaysSecret = (path: ValuePath): boolean => isAt(path, always);
+
+/** Whether the value at a path is a secret of a service or a job, if it is encrypted, but is written among their plain values. */
+export const isInline = (path: ValuePath): boolean => path[0] !== "images" && isAt(path, steps(whereEncrypted));
 
 /** Whether the value at a path is always a secret. */
 export function isSecretItself(path: ValuePath): boolean {

@@ -13,7 +13,13 @@ import type { DetectedCluster } from "../plan/monitoring/scrape/index.ts";
 import { receiverPorts } from "../plan/connections/index.ts";
 import { decodeText, isMapping } from "../plan/util/index.ts";
 import { recordOf } from "../config/record-file.ts";
-import { encryptedOf, encryptedStrings, type StoredConfig, type ValuePath } from "../config/encrypted.ts";
+import {
+  encryptedOf,
+  encryptedStrings,
+  keepsSecretsInPlace,
+  type StoredConfig,
+  type ValuePath,
+} from "../config/encrypted.ts";
 import { secretStrings } from "../config/secret-strings.ts";
 import { fromHome } from "../config/home-path.ts";
 import { isOffline } from "../config/offline.ts";
@@ -71,7 +77,12 @@ export function loadConfig(found?: DetectedCluster): StackConfig {
   // A render must be the same on every machine.
   const config = offline ? parsed : onLocalRelease(parsed);
   if (config.controlPlane.mode === "existing") linkKubeconfig(config.controlPlane.kubeconfig);
-  const secret = withSecrets(withReceiverPorts(config), stored);
+  const secret = withSecrets(
+    withReceiverPorts(config),
+    stored,
+    (other) => parseConfig(other, { ...options, complete: false }),
+    keepsSecretsInPlace(pulumi.runtime.allConfig()),
+  );
   return {
     ...secret,
     controlPlane: controlPlaneArgs(secret),

@@ -185,9 +185,12 @@ it("so is a patch", async () => {
 });
 
 it("if the encrypted paths are known, all other values stay readable", async () => {
-  const web = { args: ["--user", "shop", "--requirepass", "hunter2"], env: { LOG_LEVEL: "debug" } };
-  const encrypted = [["services", "web", "args", "3"]];
-  expect(await secretPathsOf(web, { secretSections: ["services"], encrypted })).toEqual([`${container}.args.3`]);
+  const web = { args: ["--user", "shop", "--requirepass", "hunter2"], container: { workingDir: "/hidden" } };
+  const encrypted = [
+    ["services", "web", "args", "3"],
+    ["services", "web", "container", "workingDir"],
+  ];
+  expect(await secretPathsOf(web, { secretSections: ["services"], encrypted })).toEqual([`${container}.workingDir`]);
 });
 
 it.each([

@@ -3,28 +3,12 @@ import { describe, expect, it } from "vitest";
 import { oneOffPod } from "../../src/cli/app/one-off-pod.ts";
 import { podSpecOf, specOf, templateOf } from "../../src/engine/kubernetes/live-fields.ts";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
+import { type Container, processOf } from "../support/container-process.ts";
 import { record } from "../support/recorder.ts";
 import { objectsOf } from "../support/run-program.ts";
 
 // After run-program.ts, which replaces the reads of a cluster.
 const { deploy } = await import("../../src/program/deploy.ts");
-
-interface Container {
-  readonly name: string;
-  readonly args?: readonly string[];
-  readonly env?: readonly { readonly name: string; readonly value?: string }[];
-}
-
-/** The variables and arguments that the kubelet gives to a process. It reads the byte after a `$` as a whole character. */
-function processOf({ env = [], args = [] }: Container): Record<string, string> {
-  const known: Record<string, string> = {};
-  const expand = (text: string): string =>
-    text.replace(/\$(?:(\$)|\(([^)]*)\)|(\P{ASCII}))/gu, (all, dollar?: string, name?: string, other?: string) =>
-      other === undefined ? (dollar ?? known[name ?? ""] ?? all) : "$\uFFFD",
-    );
-  for (const { name, value = "" } of env) known[name] = expand(value);
-  return { ...known, args: args.map(expand).join(" ") };
-}
 
 describe.each(["yy$$x$(Q)", "$$", "$(Q)", "a$$$b$", "$(open $$ $é", "$2b$10$abc"])("the secret %s", (secret) => {
   const env = { Q: "plain", KEY: secret, URL: "db://$(Q):$(KEY)" };
@@ -59,7 +43,7 @@ describe.each(["yy$$x$(Q)", "$$", "$(Q)", "a$$$b$", "$(open $$ $é", "$2b$10$abc
       podSpecOf(oneOffPod(web, [], new Date())),
     ];
     const containers = specs.flatMap((spec) => [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])]);
-    const processes = (containers as Container[]).map(processOf);
+    const processes = (containers as Container[]).map((container) => processOf(container, objectsOf(recording)));
     expect(processes).toHaveLength(9);
     for (const process of processes) expect(process).toMatchObject({ KEY: secret, URL: `db://plain:${secret}` });
     expect(new Set(processes.map(({ args }) => args))).toEqual(new Set([secret, ""]));

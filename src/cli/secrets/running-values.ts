@@ -1,4 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
+import { secretsInPlace } from "../../config/encrypted.ts";
+import { isInline } from "../../config/secret-keys.ts";
 import { isOurs, plainHome } from "../../engine/inventory/stack-home.ts";
 import { type Kubectl, LiveObjects } from "../../engine/kubernetes/kubectl.ts";
 import { identityOf, type KubeObject } from "../../engine/runtime/objects.ts";
@@ -29,12 +31,24 @@ export async function readRunningValues(
   kubectl: Kubectl,
   secrets: readonly SecretKey[],
 ): Promise<Map<string, RunningValue>> {
+  const values = await readValues(run, kubectl, secrets, false);
+  // Up to version 0.3.0, these were deployed in pod templates and ConfigMaps.
+  const inPlace = secrets.filter(({ key, path }) => isInline(path) && !values.has(key));
+  return new Map([...values, ...(await readValues(run, kubectl, inPlace, true))]);
+}
+
+async function readValues(
+  run: Run,
+  kubectl: Kubectl,
+  secrets: readonly SecretKey[],
+  inPlace: boolean,
+): Promise<Map<string, RunningValue>> {
   if (secrets.length === 0) return new Map();
   const all = secretsOf(run.stack);
   const marked = all.filter(({ key, form }) => form !== "plain" || secrets.some((secret) => secret.key === key));
   const stack = withValues(run.stack, placeholdersFor(marked));
   const placeholders = new Placeholders(marked.map(({ key }) => key));
-  const users = (await render(run, stack))
+  const users = (await render(run, stack, inPlace))
     .filter((object) => object.kind === "Secret" || JSON.stringify(object).includes("unset:"))
     // A Secret has a value as it is, and so is preferred.
     .sort((a, b) => Number(a.kind === "Secret") - Number(b.kind === "Secret"));
@@ -129,7 +143,9 @@ export async function secretsChangedBy(run: Run, kubectl: Kubectl, secrets: read
   return desired.filter(changes).map(nameOf);
 }
 
-async function render(run: Run, stack: Stack): Promise<KubeObject[]> {
-  const rendered = await renderObjects(await openSession({ ...run, stack, log: () => undefined }, "available"));
+async function render(run: Run, stack: Stack, inPlace = false): Promise<KubeObject[]> {
+  const session = await openSession({ ...run, stack, log: () => undefined }, "available");
+  const values = { ...session.config.values, ...(inPlace && secretsInPlace) };
+  const rendered = await renderObjects({ ...session, config: { ...session.config, values } });
   return rendered.map(({ object }) => object).filter((object) => !hasUnknown(identityOf(object)));
 }

@@ -5,12 +5,14 @@ import { policyFacts } from "../../../policy/policy-facts.ts";
 import { policySummary, violationLine } from "../../../policy/format.ts";
 import { isFromManifest } from "../../../policy/read-object.ts";
 import type { PolicyResource } from "../../../policy/rule-types.ts";
-import type { DesiredObject } from "../runtime/objects.ts";
+import { type DesiredObject, type KubeObject, secretsOf } from "../runtime/objects.ts";
 import { renderObjects } from "./render-program.ts";
 import { ExitError } from "../../system/errors.ts";
 import { type Stack, workspace } from "../stack-file/load-stack.ts";
 import { programFile } from "../stack-file/entry-point.ts";
 import { verboseOnly, isConcise } from "../../system/progress.ts";
+import { secretMask } from "../../system/secret-values.ts";
+import { mapStrings } from "../../plan/util/index.ts";
 import { asAdvice } from "../../system/advice.ts";
 
 /** Exit code if a stack violates a mandatory rule: distinct from that of a failed command. */
@@ -26,14 +28,28 @@ export function evaluatePolicies(config: Config, stack: string, objects: readonl
     throw new Error(
       `${relative(workspace.root, programFile(workspace))} creates no Kubernetes object, so the policy of stack ${stack} has checked nothing; set main in Pulumi.yaml to the stack's program, which must create its resources when it is imported, or in its default export`,
     );
-  const resources = objects.map(({ object, protect, retain, urn }): PolicyResource => ({
-    object,
-    kept: protect || retain,
-    isAdded: isFromManifest(urn),
-    name: urn.split("::").slice(3).join("::"),
-  }));
+  const resources = objects.map((desired): PolicyResource => {
+    const { object, protect, retain, urn } = desired;
+    return {
+      object,
+      rendered: asRendered(desired),
+      kept: protect || retain,
+      isAdded: isFromManifest(urn),
+      name: urn.split("::").slice(3).join("::"),
+    };
+  });
   const today = new Date().toISOString().slice(0, 10);
   return checkPolicy({ facts: policyFacts(config, stack), resources }, config.policy, today);
+}
+
+/** A pull request is checked without the values of secrets, and its deployment must get the same verdict. */
+function asRendered(desired: DesiredObject): KubeObject | undefined {
+  const marked = desired.object.kind === "Secret" ? [] : secretsOf(desired);
+  if (marked.length === 0) return undefined;
+  const mask = secretMask([]);
+  // A short value is only masked in quotes.
+  const conceal = (text: string): string => mask(`"${text}"`).slice(1, -1).replaceAll("[secret]", "unset:value");
+  return mapStrings(desired.object, (text) => (marked.includes(text) ? conceal(text) : text)) as KubeObject;
 }
 
 /**

@@ -3,7 +3,7 @@ import { basename, join } from "node:path";
 import { didYouMean, list, parseYaml, refuse } from "../../plan/util/index.ts";
 import { applyOverrides, asMap, flatten, type Overrides } from "../../config/overrides.ts";
 import { withRecord } from "../../config/record-file.ts";
-import { encryptedPaths, mapSecrets, type ValuePath, withEncrypted } from "../../config/encrypted.ts";
+import { encryptedPaths, mapSecrets, secretsInPlace, type ValuePath, withEncrypted } from "../../config/encrypted.ts";
 import type { Workspace } from "../../system/files.ts";
 import type { ToolCluster } from "../../local/tool-clusters.ts";
 import { openEnvironments } from "./stack-environments.ts";
@@ -75,6 +75,9 @@ export function readStack(workspace: Workspace, options: StackOptions): PulumiCo
     if (secrets.found.length > before) secretKeys.push(key);
   }
   secrets.refuseMissing();
+  // The Pulumi CLI's program cannot tell the secrets of such a stack, and its objects are checked with these values.
+  if (secretKeys.length > 0 && parseMap(source.text, source.file)["environment"] !== undefined)
+    Object.assign(values, secretsInPlace);
   const all = withRemovedVolumes(withEncrypted(values, encryptedPaths(raw)), source.emptyKeys);
   return {
     project: project.name,

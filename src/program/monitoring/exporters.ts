@@ -1,7 +1,8 @@
 import { BlackboxExporter, DatabaseExporter } from "../../../components/monitoring/exporters.ts";
 import type { ServerPod } from "../../../components/platform/database-pods.ts";
 import type { Workload } from "../../../components/workload/workload.ts";
-import { blackboxExporter, noExporters, partPriorityClass } from "../../plan/catalog/index.ts";
+import { blackboxExporter, noExporters, partPriorityClass, type WatchedDatabase } from "../../plan/catalog/index.ts";
+import { listOf } from "../../plan/util/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
 
@@ -27,7 +28,7 @@ export function createServiceExporters(
     new DatabaseExporter(
       database.pods.app,
       {
-        database,
+        database: withServerPassword(database, podSpec as ServerPod),
         namespace: platform.withSecrets(database.pods.place),
         image: images.thirdParty(database.image),
         server: podSpec as ServerPod,
@@ -36,4 +37,12 @@ export function createServiceExporters(
       { provider },
     );
   }
+}
+
+/** The password among the arguments of Redis as its pod has it, where a secret one is a reference to a variable. */
+function withServerPassword(database: WatchedDatabase, { containers }: ServerPod): WatchedDatabase {
+  const main = containers.find(({ name }) => name === database.service);
+  const words = [...listOf(main?.command), ...listOf(main?.args)];
+  const password = words.findLast((_, index) => words[index - 1] === "--requirepass");
+  return typeof password === "string" ? { ...database, env: { ...database.env, REDIS_PASSWORD: password } } : database;
 }

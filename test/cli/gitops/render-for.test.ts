@@ -147,7 +147,7 @@ test("every placeholder is reported at once, and nothing is written", async () =
       },
       "quorum:services": {
         web: { ...web, secrets: { env: { API_KEY: "correct horse battery" } } },
-        api: { ...web, image: "other", env: { TOKEN: { secure: "unset" } } },
+        api: { ...web, image: "other", annotations: { token: { secure: "unset" } } },
       },
     },
     false,
@@ -159,7 +159,7 @@ test("every placeholder is reported at once, and nothing is written", async () =
       cluster.shop.yaml is missing, and the plan depends on properties of the cluster; write it with npx quorum inspect --stack shop, and commit it
       quorum:services.web.secrets.env.API_KEY is a secret in plain text, visible to everyone who can read the stack file; write { secure: unset }, and set the value as described in docs/apps/secrets.md
       quorum:images.builds.other.digest is all zeros, but it must be the digest of an image that was pushed; set it, or remove it to build the image
-      apps/v1 Deployment apps/api contains the secret quorum:services.api.env.TOKEN, visible to everyone who can read the manifests; pass it as a Secret"
+      apps/v1 Deployment apps/api contains the secret quorum:services.api.annotations.token, visible to everyone who can read the manifests; pass it as a Secret"
   `);
   expect(message).not.toContain("correct horse");
   expect(existsSync(stack.out)).toBe(false);
