@@ -201,6 +201,8 @@ export async function openSession(run: Run, secrets: "required" | "available" = 
     visitors: visitorRequests(config),
     offNodes: run.offNodes,
     hidesSecrets: run.hidesSecrets,
+    formerSecrets: async (kubectl) =>
+      (await import("./secrets/former-secrets.ts")).readFormerSecrets(stack, config, kubectl),
     existing: options.existing,
     targets: options.targets ?? [],
     checkEngine: run.engine?.isUnchecked === true ? (kubectl) => refuseOtherEngine(run, kubectl) : undefined,

@@ -114,6 +114,9 @@ function fieldText(object: KubeObject, field: FieldChange): string | undefined {
   const [, key, quoted] = /^(?:data|binaryData)(?:\.(.+)|\["(.+)"\])$/.exec(path) ?? [];
   if ((kind === "Secret" || kind === "ConfigMap") && (key ?? quoted) !== undefined)
     return `${kind === "Secret" ? "secret" : "file"} ${key ?? quoted}`;
+  const [, variable] = /^env\[(.+?)\]\.value(From)?$/.exec(path) ?? [];
+  // A variable that moves to or from a Secret loses one of these fields, and gets the other.
+  if (variable !== undefined && (field.from === undefined || field.to === undefined)) return `env ${variable}`;
   const name = path.replace(/^env\[(.+?)\](\.value)?$/, "env $1").replace(/^spec\./, "");
   return `${isWorkload(object) || appOf(object) === undefined ? "" : `${kind} `}${name}${valuesText(field)}`;
 }

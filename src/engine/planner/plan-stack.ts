@@ -1,4 +1,5 @@
 import { dataRulesOf } from "../../config/data-rules.ts";
+import { mapStrings } from "../../plan/util/index.ts";
 import { findKubectlFields } from "../inventory/kubectl-fields.ts";
 import type { StackHome } from "../inventory/stack-home.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
@@ -39,5 +40,23 @@ export async function planStack(
     if (paths === undefined) return change;
     return { ...change, kubectlFields: { paths, areRemoved }, ...(areRemoved && { action: "update" }) };
   });
-  return { ...plan, changes, reruns };
+  return { ...plan, changes: await hideFormerSecrets(session, kubectl, changes), reruns };
+}
+
+async function hideFormerSecrets(
+  { formerSecrets }: Session,
+  kubectl: Kubectl,
+  changes: readonly ObjectChange[],
+): Promise<readonly ObjectChange[]> {
+  if (formerSecrets === undefined || changes.every(({ fields }) => fields.length === 0)) return changes;
+  const secretsIn = await formerSecrets(kubectl);
+  return changes.map((change) => {
+    const { live, desired, fields } = change;
+    if (live === undefined || fields.length === 0) return change;
+    const secrets = secretsIn(live, desired.urn);
+    // kubectl copies a whole object into an annotation.
+    const hide = (text: string): string =>
+      secrets.includes(text) || (secrets.length > 0 && text.startsWith('{"apiVersion"')) ? "(hidden)" : text;
+    return { ...change, fields: fields.map((field) => ({ ...field, from: mapStrings(field.from, hide) })) };
+  });
 }

@@ -36,6 +36,9 @@ export interface Tools {
   docker(): Promise<DockerProgram>;
 }
 
+/** The strings of a live object that may be secrets, although the program no longer marks their fields. */
+export type FormerSecrets = (live: KubeObject, urn: string) => string[];
+
 export interface Session {
   readonly workspace: Workspace;
   readonly config: PulumiConfig;
@@ -48,6 +51,8 @@ export interface Session {
   readonly visitors?: readonly VisitorRequest[];
   /** Whether a preview has placeholders for the secrets that its account may not read. @default false */
   readonly hidesSecrets?: boolean | undefined;
+  /** Reads which of the values that a plan replaces must not be shown. @default those in the program's secret fields */
+  readonly formerSecrets?: ((kubectl: Kubectl) => Promise<FormerSecrets>) | undefined;
   /** Who owns existing objects that have the stack's name but no owner. @default the user is prompted */
   readonly existing?: ExistingChoice | undefined;
   /** Cluster that loads the stack's images from the local Docker. @default they are pushed to their registry */
