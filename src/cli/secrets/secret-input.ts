@@ -113,7 +113,10 @@ export async function readEnvValues(
     if (statSync(path).isDirectory()) throw new Error(`--env-file is ${path}, which is a directory; use a file`);
     const text = decodeText(await readLimited(createReadStream(path), file), file);
     const { values, references, statements, invalidLines } = readEnvFile(text);
-    const rests = statements.filter((each, index) => !isDeclared(each) && continues(each, statements[index - 1]));
+    const rests = statements.filter((each, index) => {
+      const before = statements[index - 1];
+      return before !== undefined && isDeclared(before) && !isDeclared(each) && continues(each, before);
+    });
     const invalid = Math.min(...invalidLines, ...rests.map(({ line }) => line));
     if (invalid !== Infinity)
       throw new Error(
@@ -152,8 +155,8 @@ export async function readEnvValues(
 }
 
 /** Whether a statement looks like the rest of the value before it: text after a closing quote, or the next line of wrapped Base64. */
-function continues({ name, line, written }: Statement, before: Statement | undefined): boolean {
-  if (before?.written === undefined) return false;
+function continues({ name, line, written }: Statement, before: Statement): boolean {
+  if (before.written === undefined) return false;
   const end = before.line + before.written.split("\n").length - 1;
   if (line === end) return true;
   if (line > end + 1 || before.quotes !== "none" || /[^=]/.test(written ?? "")) return false;

@@ -27,7 +27,6 @@ test.each([
   [`KEY=${full}\r\nhidden1=\r\n`, "line 2 of .env"],
   [`KEY=${full}\nhidden12\nA=b`, "line 2 of .env"],
   [`KEY=${full}\nhidden/+`, "line 2 of .env"],
-  [`OTHER=${full}\nhidden==\nKEY=a`, "line 2 of .env"],
   ["KEY='it's'hidden'", "line 1 of .env"],
   ['KEY="a"hidden', "line 1 of .env"],
 ])("%j is refused without its value", async (text, expected) => {
@@ -56,6 +55,7 @@ test("a name of several secrets sets them all, except one that has a line of its
 
 test("a skipped line that may be a part of a value is named by its number", async () => {
   expect((await read("KEY=a\nDEBUG=1\n\nhidden=x")).said).toMatch(/: DEBUG and line 4$/);
+  expect((await read(`OTHER=${full}\nQQ==\nKEY=a`)).said).toMatch(/: OTHER and line 2$/);
 });
 
 test("standard input is read only up to the size of a Secret", async () => {
