@@ -76,7 +76,7 @@ export function readStack(workspace: Workspace, options: StackOptions): PulumiCo
   }
   secrets.refuseMissing();
   // The Pulumi CLI's program cannot tell the secrets of such a stack, and its objects are checked with these values.
-  if (secretKeys.length > 0 && parseMap(source.text, source.file)["environment"] !== undefined)
+  if (secrets.found.length > 0 && parseMap(source.text, source.file)["environment"] !== undefined)
     Object.assign(values, secretsInPlace);
   const all = withRemovedVolumes(withEncrypted(values, encryptedPaths(raw)), source.emptyKeys);
   return {
