@@ -1,7 +1,7 @@
 import { deferVariable, kubeconfigVariable } from "../../program/host-step-args.ts";
 import { runHostSteps } from "../session/run-host-steps.ts";
 import type { OnStack, PulumiSettings } from "./pulumi-stack.ts";
-import type { PulumiState } from "./pulumi-state.ts";
+import { isHostStep, parseState, readPulumiState } from "./pulumi-state.ts";
 
 interface HostSteps {
   /** Runs the CLI with a program that knows what to do with the host steps. */
@@ -14,9 +14,9 @@ interface HostSteps {
  * Pulumi's command provider has an SSH client of its own, which reads no configuration. If the hosts of a new stack need that, quorum runs
  * their steps from then on, and the state has only the kubeconfig.
  */
-export function openHostSteps(onStack: OnStack, state: PulumiState, settings: PulumiSettings): HostSteps {
-  const hasNoSteps = settings.needsSshConfig !== undefined && !state.hasHostSteps;
-  let kubeconfig = hasNoSteps ? state.kubeconfig : undefined;
+export function openHostSteps(onStack: OnStack, exported: string, settings: PulumiSettings): HostSteps {
+  const hasNoSteps = settings.needsSshConfig !== undefined && !parseState(exported).resources.some(isHostStep);
+  let kubeconfig = hasNoSteps ? readPulumiState(exported).kubeconfig : undefined;
   return {
     onStack: (args, options) => {
       const env = {

@@ -118,7 +118,7 @@ async function previewWith(
   { json, targets, expectsNoChange }: { json: boolean; targets: readonly Target[]; expectsNoChange: boolean },
 ): Promise<void> {
   const [state, session] = [await exportState(cli, "--show-secrets"), await settings.session()];
-  const { onStack } = openHostSteps(cli, readPulumiState(state), settings);
+  const { onStack } = openHostSteps(cli, state, settings);
   const access = accessOf(readPulumiState(state), settings);
   const checked = await checkStack(
     { ...session, targets },
@@ -157,7 +157,7 @@ async function upWith(
 ): Promise<Outputs> {
   const exported = await exportState(cli, "--show-secrets");
   const state = readPulumiState(exported);
-  const { onStack, runOwnSteps } = openHostSteps(cli, state, settings);
+  const { onStack, runOwnSteps } = openHostSteps(cli, exported, settings);
   const session = { ...(await settings.session()), targets };
   // The hosts of a stack that the direct engine has created have its kubeconfig.
   const access =

@@ -45,7 +45,7 @@ export function parseState(exported: string) {
 
 const stepType = "command:remote:Command";
 
-const isHostStep = ({ type, parent = "" }: StateResource): boolean =>
+export const isHostStep = ({ type, parent = "" }: StateResource): boolean =>
   type === stepType && parent.includes("quorum:control-plane:ControlPlane::");
 
 /**
@@ -77,7 +77,6 @@ export interface PulumiState {
    * cluster was restored to an earlier state.
    */
   readonly isStale: boolean;
-  readonly hasHostSteps: boolean;
   readonly kubeconfig: string | undefined;
   readonly context: string | undefined;
   readonly images: readonly BuiltImage[];
@@ -89,7 +88,6 @@ export function readPulumiState(exported: string): PulumiState {
   return {
     isEmpty: resources.every(({ type }) => type === "pulumi:pulumi:Stack"),
     isStale: isInterrupted || resources.some(({ inputs }) => inputs?.["update"] === undoneAndStale),
-    hasHostSteps: resources.some(isHostStep),
     kubeconfig: plainText(provider?.inputs?.["kubeconfig"]),
     context: plainText(provider?.inputs?.["context"]),
     images: resources.flatMap(readImage),
