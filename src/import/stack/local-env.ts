@@ -24,7 +24,7 @@ export interface WithoutLocalEnv {
 
 /**
  * Keeps the values of development out of a stack for other users. They are those that Git does not have, in env files that neither the
- * command line nor their own name assigns to the stack. The import still reads them, as their addresses show who calls whom.
+ * command line nor their own name assigns to the stack. The import still reads them, as their addresses determine `calls`.
  *
  * @param root directory of the stack file
  */

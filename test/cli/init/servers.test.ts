@@ -55,7 +55,7 @@ async function create(
   if (!hasChart) for (const name of ["helm", "go"]) fakeProgram(name, "exit 1");
   fakeProgram("docker", "exit 1");
   const run = await runInClone(
-    "init prod --host debian@203.0.113.11 --domain shop.example.com",
+    `init prod --host debian@203.0.113.11 --domain shop.example.com${".env" in files ? " --env-file .env" : ""}`,
     { ...project, ...files },
     offline,
   );
