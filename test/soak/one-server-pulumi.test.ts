@@ -48,7 +48,7 @@ describe.skipIf(runsPackaged())("one rented server without the direct engine", {
   });
 
   test("a plain pulumi up takes it to HTTPS without a registry, and deploys a change", async () => {
-    await shop.typed(fromGuide("quorum init"));
+    await shop.typed(`${fromGuide("quorum init").trim()} --env-file .env`);
     await shop.adaptStack();
     shop.env = { ...shop.env, ...cli.env, PULUMI_BACKEND_URL: `file://${shop.directory}/.quorum` };
     await shop.typed("pulumi stack init prod");

@@ -11,7 +11,7 @@ import { describeUse, platformUse, podUse } from "./support/pod-use.ts";
 import { fromGuide, SmallShop, smallServer } from "./support/small-shop.ts";
 import { startContainerdStore } from "./support/containerd-store.ts";
 
-const [init, up] = [fromGuide("quorum init"), fromGuide("quorum up")];
+const [init, up] = [`${fromGuide("quorum init").trim()} --env-file .env`, fromGuide("quorum up")];
 const internet = new Internet();
 const [first, second, third] = [smallServer(1), smallServer(2), smallServer(3)];
 const [replacement, lastReplacement] = [smallServer(4), smallServer(5)];
