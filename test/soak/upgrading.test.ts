@@ -22,7 +22,7 @@ const forksPage = readFileSync(join(packageRoot, "docs/upgrading-forks.md"), "ut
 /** A commit whose package is 0.2.1 with later fixes. */
 const previous = "7f5be20a";
 
-/** The sections of both pages, the latest release first. Only those of a fork name a commit. */
+/** The sections of both pages, the latest release first. That of 0.2 names no commit. */
 const allSections = (page + forksPage).split(/^## /m).map((text) => {
   const release = text.startsWith("What restarts") ? previous : /^From .*`(\w+)`/.exec(text)?.[1];
   const [paragraph = ""] = /^\*\*Restarts:\*\*[^]*?\n\n/m.exec(text) ?? [];
@@ -69,7 +69,7 @@ async function restartsOf(checkout: string, stack: string, file: string): Promis
 }
 
 it("has a section for each earlier release", () => {
-  expect(sections.map(({ release }) => release)).toEqual([previous, "8f6fe22a", "ff2fb6a", "c3725c9"]);
+  expect(sections.map(({ release }) => release)).toEqual(["c05a0671", previous, "8f6fe22a", "ff2fb6a", "c3725c9"]);
 });
 
 it.each(sections)("lists exactly the pod templates that have changed since $release", (section) =>
