@@ -51,6 +51,6 @@ test("a development stack gets no advice for production, a pipe of edition 3 all
   expect(text.match(forProduction)).toBeNull();
   expect(text).toMatch(/^controlPlane\.mode +existing$[^]*^portForward\.prometheus /m);
   expect(await run("down", "dev", { volumes }, 3)).toMatch(
-    /deleted, 3 kept\n.*\n {2}kubectl --context team delete namespace\/apps-baseline namespace\/monitoring\n$/,
+    /deleted, 3 kept\n.*\n {2}kubectl --context team delete namespace\/apps-baseline namespace\/monitoring\n.*including those of others\n$/,
   );
 });

@@ -4,13 +4,17 @@ import { expect, it, vi } from "vitest";
 import { stringify } from "yaml";
 import { failureOf } from "../../support/failure.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
+import { KubectlError } from "../../../src/system/kubectl-errors.ts";
 
 const cluster = vi.hoisted(() => ({ answers: {} }));
 vi.mock("../../../src/program/cluster/cluster-reads.ts", () => ({
   withCluster: (_cluster: unknown, use: (kubectl: object) => unknown) => use({}),
   readPath: (_kubectl: unknown, path: string) => {
     const [, answer] = Object.entries(cluster.answers).find(([known]) => path.startsWith(known)) ?? [];
-    return answer === undefined ? Promise.reject(new Error(`you may not read ${path}`)) : Promise.resolve(answer);
+    const cause = new KubectlError(["Error from server (Forbidden)"]);
+    return answer === undefined
+      ? Promise.reject(new Error(`you may not read ${path}`, { cause }))
+      : Promise.resolve(answer);
   },
 }));
 // An earlier file of this worker may have loaded the command without the mock.

@@ -4,6 +4,7 @@ import { deliveredBy } from "../../../src/engine/inventory/delivered.ts";
 import { findWorkload } from "../../../src/cli/backup/stopped-workload.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { failureOf } from "../../support/failure.ts";
+import { KubectlError } from "../../../src/system/kubectl-errors.ts";
 
 /** A Deployment as a tool leaves it, and a cluster with the entry objects of these tools. */
 const deployment = (metadata: object): KubeObject => ({
@@ -22,7 +23,7 @@ const cluster = (object: KubeObject, entries: readonly object[] | undefined) => 
   call: (args: readonly string[]) => {
     if (!args.join(" ").includes(".io ")) return Promise.resolve(JSON.stringify(object));
     return entries === undefined
-      ? Promise.reject(new Error("error: the server doesn't have a resource type"))
+      ? Promise.reject(new KubectlError([`error: the server doesn't have a resource type "applications"`]))
       : Promise.resolve(JSON.stringify({ items: entries }));
   },
 });

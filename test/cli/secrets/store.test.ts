@@ -56,7 +56,9 @@ test("format 1 opens, and a newer or damaged store is refused without its conten
   expect(read({ format: 2, secrets: { a: entry("one") } })).toThrow(
     /^the secrets in Secret apps\/quorum-secrets-prod have format 2, but this quorum reads 1; update quorum$/,
   );
-  expect(read({ format: 1, secrets: { a: "hunter2" } })).toThrow(/^(?!.*hunter2).* cannot be read; delete it/);
+  expect(read({ format: 1, secrets: { a: "hunter2" } })).toThrow(
+    /^(?!.*hunter2).* cannot be read; .*save it first.*then delete it/,
+  );
 });
 
 test("a restore adds lost values, and replaces others only on request", async () => {

@@ -14,7 +14,7 @@ describe("an API server that is down", () => {
   /** The calls with these numbers fail, and each call takes 20 s. */
   function failing(calls: string, output = "dial tcp 10.0.0.1:6443: connect: connection refused") {
     const counter = join(temporaryDirectory(), "calls");
-    const script = `echo >>${counter}; case $(($(wc -l <${counter}))) in ${calls}) echo '${output}' >&2; exit 1;; esac`;
+    const script = `echo >>${counter}; case $(($(wc -l <${counter}))) in ${calls}) echo '${output}' >&2; exit 1;; esac; echo '{"items": []}'`;
     let now = 0;
     const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 20_000));
     onTestFinished(() => clock.mockRestore());
