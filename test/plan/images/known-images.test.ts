@@ -15,7 +15,11 @@ it.each([
 });
 
 it("an image of another registry is known too, and has no port if its workers have none", () => {
-  expect(knownImage("docker.n8n.io/n8nio/n8n:1.110.1", knownImages())).toEqual({ web: true, user: "1000:1000" });
+  expect(knownImage("docker.n8n.io/n8nio/n8n:1.110.1", knownImages())).toEqual({
+    portFrom: ["N8N_PORT"],
+    web: true,
+    user: "1000:1000",
+  });
 });
 
 it.each(["ghcr.io/example/postgres:18", "bitnami/postgres:18", "constructor:1", "app"])("%s is not", (image) => {
