@@ -385,9 +385,9 @@ describe.skipIf(!hasNamespaces || isMissing(join(resticDirectory, "restic")))("a
     repository.write(large().repeat(40));
     await repository.succeed("backup", repository.database({ dump: ["echo", "rows"] }));
     expect(drill(repository, 10, loading("false"))).toEqual(ended(partialDrillExitCode, /the copy needs 8 MiB/));
-    const growing = loading("head -c 13M /dev/zero >index; sleep 60; false");
+    const growing = loading("head -c 13600000 /dev/zero >index; sleep 60; false");
     expect(drill(repository, 4, growing)).toEqual(ended(partialDrillExitCode, /copy was stopped.*\n.*is readable/));
-    const failing = loading("head -c 5M /dev/zero >table; false");
+    const failing = loading("head -c 5000000 /dev/zero >table; false");
     expect(drill(repository, 4, failing)).toEqual(ended(1, /the dump was not loaded/));
   });
 });
