@@ -1,11 +1,12 @@
 #!/bin/sh
 ## Precedes volume-backup.sh, whose variables and functions it uses. It keeps a drill from filling a disk that the scratch volume shares
 ## with a node or with other volumes, as a volume of local-path does. Sizes are in KiB.
-# shellcheck disable=SC2154
+# shellcheck disable=SC2120,SC2154
 
 ## Prints what can be added until the volume's file system is @limit@ % full. $1: -k for space, -i for inodes
 room() {
-  df -P "$1" "$data" | { read -r _; read -r _ _ used free _; echo $(((used + free) * @limit@ / 100 - used)); }
+  percent=@limit@
+  df -P "$1" "$data" | { read -r _; read -r _ _ used free _; echo $(((used + free) * percent / 100 - used)); }
 }
 
 ## Whether the volume is a whole, new file system, as a cloud's disk is. That has the size of the real volume, and may fill up.
