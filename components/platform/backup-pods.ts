@@ -80,7 +80,8 @@ const oneDrillPerNode: k8s.types.input.core.v1.Affinity = {
       {
         topologyKey: "kubernetes.io/hostname",
         labelSelector: { matchLabels: { [drillLabel]: "true" } },
-        namespaceSelector: { matchExpressions: [{ key: "kubernetes.io/metadata.name", operator: "Exists" }] },
+        // With any other selector, the scheduler does not retry a waiting pod when the other one ends.
+        namespaceSelector: {},
       },
     ],
   },
