@@ -12,9 +12,14 @@ export interface Resource {
 const controlPlane = "::quorum:control-plane:ControlPlane::control-plane";
 const clusterProvider = "::pulumi:providers:kubernetes::cluster";
 
-/** The resources that `deploy()` or Pulumi itself declare outside of any component. */
-const withoutComponent =
-  /::(pulumi:pulumi:Stack::|pulumi:providers:(kubernetes::cluster$|[^:]+::default(_|$))|kubernetes:core\/v1:ConfigMap::existing-grafana-dashboards-)/;
+/** The resources that Pulumi or `deploy()` declare outside of any component. Give new ones a component as their parent. */
+const withoutComponent = [
+  /::pulumi:pulumi:Stack::/,
+  /::pulumi:providers:(kubernetes::cluster$|[^:]+::default(_|$))/,
+  /:ConfigMap::existing-grafana-dashboards-/,
+  /\.istio\.io\/\w+:\w+::(mesh-egress|edge-tokens)-/,
+  /cert-manager\.io\/v1:Certificate::(certificate-.+-(monitoring-authority|server-tls)$|monitoring-)/,
+];
 
 /** The URNs of the resources that the user's own code has declared beside `deploy()`. A program that does not call it has none. */
 export function userResources(resources: readonly Resource[]): Set<string> {
@@ -29,7 +34,7 @@ export function userResources(resources: readonly Resource[]): Set<string> {
 }
 
 function isUserTree({ urn, type, inputs }: Resource, tree: readonly Resource[]): boolean {
-  if (!type.startsWith("quorum:")) return !withoutComponent.test(urn);
+  if (!type.startsWith("quorum:")) return !withoutComponent.some((pattern) => pattern.test(urn));
   if (type === "quorum:control-plane:ControlPlane") return !urn.endsWith(controlPlane);
   // A component that is declared before deploy() has no mark, but it cannot have the stack's provider either.
   const objects = tree.filter((each) => each.type.startsWith("kubernetes:"));
