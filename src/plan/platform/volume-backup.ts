@@ -23,7 +23,7 @@ export interface BackedUpService
   readonly args?: readonly unknown[] | undefined;
   readonly port?: number | undefined;
   readonly servicePort?: number | undefined;
-  readonly expose?: object | undefined;
+  readonly expose?: unknown;
   readonly user?: string | undefined;
   readonly volumes?: Readonly<Record<string, BackedUpVolume>> | undefined;
 }
