@@ -25,7 +25,8 @@ interface Case {
 
 const cases = parse(readFileSync(join(import.meta.dirname, "cases.yaml"), "utf8")) as Record<string, Case>;
 const projects = join(import.meta.dirname, "compose");
-const stack = `cases-${process.pid}`;
+/** Only a stack for development takes the values of `.env`. */
+const stack = `dev-cases-${process.pid}`;
 const stackFile = join(workspace.root, `Pulumi.${stack}.yaml`);
 const secretsFile = join(workspace.stateDir, `secrets.${stack}.yaml`);
 const node = {

@@ -92,14 +92,14 @@ it.each([
 it("untracked env files are kept out of the image, and each later one gets a warning until it is ignored", async () => {
   const tracked = { Dockerfile: `${Dockerfile}COPY build.env /\n`, ".dockerignore": ".env\n", ".env.test": "A=1" };
   const names = [".env", ".env.production", "api/.env", "config/web.env", ".env.example", "build.env"];
-  const { root, sections, text, said } = await imported(
+  const { root, sections, text } = await imported(
     "dev",
     tracked,
     Object.fromEntries(names.map((name) => [name, "A=1"])),
   );
   expect(readFileSync(join(root, ".dockerignore"), "utf8")).toBe(".env\n.env.production\napi/.env\nconfig/web.env\n");
   expect(text).toContain("copies build.env");
-  expect(said).toContain("the build copies .git");
+  expect(text).toContain("the build copies .git");
 
   const warnings = async () => {
     using warn = vi.spyOn(console, "warn").mockReturnValue();

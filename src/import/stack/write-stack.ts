@@ -70,12 +70,13 @@ export async function writeStack(
   for (const [name, text] of Object.entries(app.created)) writeFileSync(pathOf(name), text, { flag: "wx" });
   const created = Object.keys(app.created).map((name) => relative(workspace.root, pathOf(name)));
   const ignored = keepOutOfBuilds(workspace.root, sections["images"], app.private.map(pathOf));
-  ignored.push(
+  const builds = mapOf(valueAt(sections, ["images", "builds"])) as Record<string, WrittenBuild>;
+  const ofImages = [
     ...keepEnvOutOfBuilds(workspace.root, sections["images"]),
     ...copiedHistories(workspace.root, sections["images"]),
-  );
-  const builds = mapOf(valueAt(sections, ["images", "builds"])) as Record<string, WrittenBuild>;
-  todos.push(...envFileWarnings(builds, workspace.root).map((text) => ({ service: undefined, text })));
+    ...envFileWarnings(builds, workspace.root),
+  ];
+  todos.push(...ofImages.map((text) => ({ service: undefined, text })));
   const text = stackText([`yaml-language-server: $schema=${schemaPath()}`], sections, todos);
   writeFileSync(stackFile(workspace, { stack }), text, { flag: "wx" });
   const ofBuilds =
