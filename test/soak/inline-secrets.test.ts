@@ -17,7 +17,7 @@ test("secrets move from a running Deployment and its ConfigMap to a Secret, and 
     images: { registry: stack.images["registry"], mirror: stack.images["mirror"], digests: "allowed" },
     services: {
       shop: {
-        ...{ image: `${String(stack.images["registry"])}/library/busybox:1.37`, user: 10_001, gracePeriodSeconds: 10 },
+        ...{ image: "busybox", user: 10_001, gracePeriodSeconds: 10 },
         command: ["sh", "-c", 'trap exit TERM; echo "$0 $LICENCE" >/tmp/got; sleep 3600 & wait'],
         args: [unset],
         env: { LICENCE: unset },

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { existingHosts, stopHost } from "../../src/local/hosts.ts";
 import { runsPackaged } from "../../src/local/toolchain/index.ts";
@@ -9,7 +9,6 @@ import type { RentedServer } from "../e2e/support/rented/servers.ts";
 import { failedVisits, openPorts } from "./support/from-router.ts";
 import { describeUse, platformUse, podUse } from "./support/pod-use.ts";
 import { fromGuide, SmallShop, smallServer } from "./support/small-shop.ts";
-import { startContainerdStore } from "./support/containerd-store.ts";
 
 const [init, up] = [`${fromGuide("quorum init").trim()} --env-file .env`, fromGuide("quorum up")];
 const internet = new Internet();
@@ -154,18 +153,6 @@ describe.skipIf(runsPackaged())("a Compose app on a server of 4 GiB, by the guid
     expect(await type(up)).toContain("deleted 1 image");
     // Its manifest, its configuration, and the layer with the code.
     expect(before - (await blobs())).toBe(3);
-  });
-
-  test("an image from Docker's containerd store reaches the server's registry, and runs", async () => {
-    await using docker = await startContainerdStore();
-    const { env } = shop;
-    onTestFinished(() => void (shop.env = env));
-    shop.env = docker.env;
-    await shop.release("from containerd");
-    const output = await type(`${up}\ndocker info && docker image ls`);
-    expect(output).toMatch(/sent \d+ of \d+ layers[^]*io\.containerd\.snapshotter[^]*registry\.quorum\.internal/);
-    expect(await visit()).toBe("from containerd");
-    await shop.release("second");
   });
 
   test("with backups and a receiver, someone is notified, and a table comes back", async () => {

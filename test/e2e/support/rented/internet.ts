@@ -129,10 +129,16 @@ export class Internet {
     };
     writeFileSync(file("pebble.json"), JSON.stringify({ pebble }));
     this.#run("env", "PEBBLE_VA_NOSLEEP=1", binaryPath("pebble", "pebble"), "-config", file("pebble.json"));
-    this.#run("ssh-agent", "-D", "-a", file("agent.sock"));
     const root = ["-fsS", "--cacert", certificate, "-o", file("pebble.crt"), "https://acme.example.com:15000/roots/0"];
     await eventually("Pebble's root certificate", 60, () => run("nsenter", withRouter("curl", ...root)));
-    await run("ssh-add", [file("ssh-key")], { env: { SSH_AUTH_SOCK: file("agent.sock") } });
+    await this.startAgent();
+  }
+
+  async startAgent(): Promise<void> {
+    this.#run("ssh-agent", "-D", "-a", file("agent.sock"));
+    await eventually("the SSH agent", 30, () =>
+      run("ssh-add", [file("ssh-key")], { env: { SSH_AUTH_SOCK: file("agent.sock") } }),
+    );
   }
 
   /** The user's A records. */
