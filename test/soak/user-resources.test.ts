@@ -24,7 +24,7 @@ async function commit(version: string, code: string) {
   const config = {
     "quorum:controlPlane": { mode: "existing", context: parse(readFileSync(kubeconfig, "utf8"))["current-context"] },
     "quorum:platform": "shared",
-    "quorum:namespaces": { apps: stack },
+    "quorum:namespaces": { apps: stack, monitoring: `${stack}-monitoring` },
     "quorum:images": { mirror: "localhost:5000" },
     "quorum:monitoring": { prometheus: { enabled: false } },
     "quorum:services": { api: { ...busybox, mesh: undefined, env: { VERSION: version } } },
