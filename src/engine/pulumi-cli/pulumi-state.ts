@@ -223,6 +223,18 @@ export function withoutObjects(exported: string): object | undefined {
   return withResources(kept);
 }
 
+/** The URNs of all that some resources need, directly or not: their parents, providers and dependencies. */
+export function neededBy(state: readonly StateResource[], isChosen: (resource: StateResource) => boolean): Set<string> {
+  const needed = new Set<string>();
+  // The state lists each resource after all that it needs.
+  for (const resource of state.toReversed()) {
+    const { urn, parent = [], provider, dependencies = [] } = resource;
+    if (isChosen(resource) || needed.has(urn))
+      for (const other of [parent, provider?.replace(/::[^:]*$/, "") ?? [], dependencies].flat()) needed.add(other);
+  }
+  return needed;
+}
+
 /** The last part of a URN. */
 export const nameOf = (urn: string) => urn.slice(urn.lastIndexOf("::") + 2);
 

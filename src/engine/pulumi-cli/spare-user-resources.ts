@@ -4,11 +4,11 @@ import { ExitError } from "../../system/errors.ts";
 import { refusedExitCode } from "../inventory/data-guards.ts";
 import { userResources } from "../runtime/user-resources.ts";
 import type { Session } from "../session/session.ts";
-import { nameOf, type StateResource } from "./pulumi-state.ts";
+import { nameOf, neededBy, type StateResource } from "./pulumi-state.ts";
 import { previewSteps } from "./preview-steps.ts";
 import type { OnStack } from "./pulumi-stack.ts";
 
-type Declared = Pick<StateResource, "urn" | "type" | "dependencies" | "external">;
+type Declared = Omit<StateResource, "parent"> & { readonly parent?: string | undefined };
 
 /**
  * The flags that limit a run to the resources of the stack file. They are targets, because `--exclude` needs a recent CLI, and would miss
@@ -19,7 +19,7 @@ type Declared = Pick<StateResource, "urn" | "type" | "dependencies" | "external"
 export async function sparingFlags(
   onStack: OnStack,
   { config, log }: Session,
-  state: readonly Declared[],
+  state: readonly StateResource[],
   program: readonly Declared[],
 ): Promise<string[]> {
   const byUser = new Set([...userResources(state), ...userResources(program)]);
@@ -27,7 +27,14 @@ export async function sparingFlags(
   const added = usedOnlyIn(program, state, byUser);
   if (added.length > 0)
     refuse(`this checkout's program gives the app outputs of ${namesOf(added)}, which the stack does not have`);
-  const dropped = await confirmDropped(onStack, usedOnlyIn(state, program, byUser));
+  const declared = new Set(program.map(({ urn }) => urn));
+  const { missing, needed } = await findMissing(
+    onStack,
+    state,
+    [...byUser].filter((urn) => !declared.has(urn)),
+    byUser,
+  );
+  const dropped = usedOnlyIn(state, program, byUser).filter((urn) => missing.includes(urn));
   if (dropped.length > 0) {
     if (!isPrecedingCheckout(config.values))
       refuse(`the app uses outputs of ${namesOf(dropped)}, which this checkout's program does not have`);
@@ -36,8 +43,9 @@ export async function sparingFlags(
   log("your own Pulumi resources stay as they are");
   // One pattern stands for all resources below a type, as a command line has no room for each URN of a large stack.
   const patternOf = (urn: string): string => urn.replace(/(::quorum:[^:]+:[^:$]+[$:]).*/, "$1**");
-  const shared = new Set([...byUser].map(patternOf));
-  const others = [...state, ...program].map(({ urn }) => urn).filter((urn) => !byUser.has(urn));
+  const spared = new Set([...byUser, ...needed]);
+  const shared = new Set([...spared].map(patternOf));
+  const others = [...state, ...program].map(({ urn }) => urn).filter((urn) => !spared.has(urn));
   const targets = new Set(others.map((urn) => (shared.has(patternOf(urn)) ? urn : patternOf(urn))));
   return [...targets].flatMap((target) => ["--target", target]);
 }
@@ -51,11 +59,34 @@ function usedOnlyIn(one: readonly Declared[], other: readonly Declared[], byUser
   );
 }
 
-/** The checks run the program without providers, so they miss what it declares in an `apply`, and the children of remote components. */
-async function confirmDropped(onStack: OnStack, urns: readonly string[]): Promise<string[]> {
-  if (urns.length === 0) return [];
+/**
+ * The user's resources that the program lacks, and all that they depend on. Those must not be targets, as Pulumi would then insist on
+ * deleting their dependents. A preview decides: the checks miss what is declared in an `apply`, and the children of remote components.
+ *
+ * @throws if the run would have to change one of quorum's resources among them
+ */
+async function findMissing(
+  onStack: OnStack,
+  state: readonly StateResource[],
+  unseen: readonly string[],
+  byUser: ReadonlySet<string>,
+): Promise<{ missing: string[]; needed: ReadonlySet<string> }> {
+  if (unseen.length === 0) return { missing: [], needed: new Set() };
   const { operationsOf } = await previewSteps(onStack);
-  return urns.filter((urn) => operationsOf(urn).every((operation) => operation === "delete"));
+  const missing = unseen.filter((urn) => operationsOf(urn).every((operation) => /^(delete|discard)$/.test(operation)));
+  const needed = neededBy(state, ({ urn }) => missing.includes(urn));
+  const changed = state.flatMap(({ urn, type, custom }) =>
+    needed.has(urn) &&
+    !byUser.has(urn) &&
+    custom === true &&
+    !type.startsWith("pulumi:") &&
+    !operationsOf(urn).includes("same")
+      ? urn
+      : [],
+  );
+  if (changed.length > 0)
+    refuse(`this checkout's program lacks ${namesOf(missing)}, without which Pulumi cannot change ${namesOf(changed)}`);
+  return { missing, needed };
 }
 
 const namesOf = (urns: readonly string[]): string => list(urns.map((urn) => `"${nameOf(urn)}"`));

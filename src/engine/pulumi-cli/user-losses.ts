@@ -2,7 +2,7 @@ import { type DataLoss, userResource, warnOfLosses } from "../inventory/data-los
 import { keyOf } from "../runtime/objects.ts";
 import { userResources } from "../runtime/user-resources.ts";
 import type { OnStack, PulumiSettings } from "./pulumi-stack.ts";
-import { nameOf, type StateResource } from "./pulumi-state.ts";
+import { nameOf, neededBy, type StateResource } from "./pulumi-state.ts";
 import { identityIn } from "./state-objects.ts";
 import { previewSteps } from "./preview-steps.ts";
 
@@ -41,11 +41,7 @@ export async function lossesOfUp(
 
 /** The user's resources that `destroy --exclude-protected` deletes. It also keeps what a protected resource depends on. */
 export function lossesOfDown(state: readonly StateResource[]): DataLoss[] {
-  const kept = new Set<string | undefined>();
-  // The state lists each resource after all that it depends on.
-  for (const { urn, protect, parent, provider, dependencies = [] } of state.toReversed())
-    if (protect === true || kept.has(urn))
-      for (const needed of [parent, provider?.replace(/::[^:]*$/, ""), ...dependencies]) kept.add(needed);
+  const kept = neededBy(state, ({ protect }) => protect === true);
   return deletable(state).flatMap((resource) => (kept.has(resource.urn) ? [] : lossOf(resource)));
 }
 

@@ -43,7 +43,7 @@ function selected(flags: string[], all: StateResource[]) {
 
 test.each([
   ["a cloud's resource", [db]],
-  ["a component of quorum in extend", workload("own", {}, { declaredByUser: true })],
+  ["a component of quorum in extend", workload("own", {}, { declaredByUser: true }).slice(0, 1)],
   ["a component of quorum before deploy()", workload("own", { provider: "another" })],
   ["a second control plane", [resource("quorum:control-plane:ControlPlane", "other")]],
 ])("a rollback spares %s, whether the state, the program or both have it", async (_, own) => {
@@ -65,6 +65,20 @@ test("a checkout must have the resources whose outputs the release needs", async
     await sparingFlags(previews("same"), session(), withDb, app()),
   ])
     expect(selected(flags, withDb)).toEqual(app(db));
+});
+
+test("what a resource that the program lacks depends on is no target, and must not need a change", async () => {
+  const [, deployment] = workload("web") as [StateResource, StateResource];
+  const own = workload("own", {}, { declaredByUser: true });
+  const state = [...app(), ...own];
+  expect(selected(await sparingFlags(previews(), session(), state, app()), state)).toEqual(
+    app().filter((one) => one !== cluster),
+  );
+  expect(selected(await sparingFlags(previews(), session(), state, state), state)).toEqual(app());
+  const dependent = [...app(), { ...db, dependencies: [deployment.urn] }];
+  await expect(sparingFlags(previews("delete"), session(), dependent, app())).rejects.toThrow(
+    'lacks "db", without which Pulumi cannot change "web"',
+  );
 });
 
 const line = "  aws:rds/instance:Instance db: your own resource";
