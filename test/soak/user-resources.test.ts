@@ -14,7 +14,7 @@ const repository = new UserRepository("shop");
 const cli = new RealCli();
 
 const database = (address: string) =>
-  `const db = new command.local.Command("database", { create: "echo ${address}" }, { replaceOnChanges: ["create"] });
+  `const db = new command.local.Command("database", { create: "echo ${address}", triggers: ["${address}"] });
   options.services = { api: { env: { DB_HOST: db.stdout } } };
   options.extend = ({ provider, namespace }) =>
     new Workload("own", { namespace, image: "localhost:5000/library/busybox:1", replicas: 0 }, { provider });`;

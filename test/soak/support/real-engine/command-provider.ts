@@ -14,6 +14,7 @@ interface Command {
   readonly create: string;
   readonly update?: string;
   readonly stdin?: string;
+  readonly triggers?: readonly unknown[];
 }
 
 type Properties = Record<string, unknown>;
@@ -44,7 +45,10 @@ const inputsOf = (properties: Properties) => ({ ...plain(properties), stdout: un
 const provider: Provider = {
   version: "1.2.1",
   diff: (_id, _urn, olds: Properties, news: Properties) =>
-    Promise.resolve({ changes: !isDeepStrictEqual(inputsOf(olds), inputsOf(news)) }),
+    Promise.resolve({
+      changes: !isDeepStrictEqual(inputsOf(olds), inputsOf(news)),
+      replaces: isDeepStrictEqual(plain(olds).triggers, plain(news).triggers) ? [] : ["triggers"],
+    }),
   create: async (urn, inputs: Properties) => ({ id: urn, outs: await run(inputs, "create") }),
   update: async (_id, _urn, _olds, news: Properties) => ({ outs: await run(news, "update") }),
 };
