@@ -25,7 +25,7 @@ describe.skipIf(!hasDashboardsPage)("dashboards in a browser:", () => {
     await page.close();
   });
 
-  // test/soak/all-dashboards.test.ts opens the others; queries.test.ts runs the queries of all.
+  // test/soak/monitoring/all-dashboards.test.ts opens the others; queries.test.ts runs the queries of all.
   test("every panel of a dashboard is filled", () => expectFilled(browser(), "quorum-workloads"));
 
   test("the home page begins with the sample app's release and requests, and links to the logs of a single workload", async () => {

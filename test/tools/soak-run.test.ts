@@ -50,7 +50,7 @@ it("continues with the interrupted file, and repeats failed ones last", async ()
 });
 
 it("stops stack dev for control planes on other hosts, and starts it again only for a file that uses it", async () => {
-  const [resize, year] = ["test/soak/resize.test.ts", "test/soak/year.test.ts"];
+  const [resize, year] = ["test/soak/several-hosts/resize.test.ts", "test/soak/several-hosts/year.test.ts"];
   const steps = await resume({ [resize]: failed }, undefined, [resize, year, "a", "b"]);
   expect(steps).toEqual(["start", "stop", resize, "stop", year, "start", "a", "b"]);
 });

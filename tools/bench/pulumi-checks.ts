@@ -5,7 +5,7 @@ import { parse, stringify } from "yaml";
 import { checkedVariable } from "../../src/config/runner.ts";
 import { ensureImages } from "../../src/local/local-images.ts";
 import { tryRun } from "../../src/system/run.ts";
-import { RealCli } from "../../test/soak/support/real-engine/real-cli.ts";
+import { RealCli } from "../../test/e2e/support/real-engine/real-cli.ts";
 import { clusterNamespaces, generateServices } from "./generated-services.ts";
 import { refuseWithoutCluster } from "./local-cluster-times.ts";
 import { type BenchOptions, type MeasuredCommand, median, runCommand, timed } from "./measure.ts";

@@ -2,7 +2,7 @@ import { existingHosts, stopHost } from "../../src/local/hosts.ts";
 import { succeed } from "../../test/e2e/support/quorum.ts";
 import { Internet } from "../../test/e2e/support/rented/internet.ts";
 import { describeUse, platformUse, podUse } from "../../test/soak/support/pod-use.ts";
-import { fromGuide, SmallShop, smallServer } from "../../test/soak/support/small-shop.ts";
+import { fromGuide, SmallShop, smallServer } from "../../test/e2e/support/rented/small-shop.ts";
 import { type BenchOptions, median, timed } from "./measure.ts";
 import { type Row, spread } from "./table.ts";
 

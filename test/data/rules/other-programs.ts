@@ -16,16 +16,16 @@ const realPrograms = "test/data/rules/real-programs.integration.test.ts";
 
 /** The complete list: test/e2e/queries.test.ts fails if stack dev lacks any other metric or label of a critical alert. */
 export const otherPrograms = {
-  traefik: { selectors: /^traefik_|^up\{job="traefik"/, checkedBy: "test/soak/traefik-alerts.test.ts" },
-  databases: { selectors: /^(pg|redis)_/, checkedBy: "test/soak/outages.test.ts" },
+  traefik: { selectors: /^traefik_|^up\{job="traefik"/, checkedBy: "test/soak/no-cluster/traefik-alerts.test.ts" },
+  databases: { selectors: /^(pg|redis)_/, checkedBy: "test/soak/monitoring/outages.test.ts" },
   haproxy: { selectors: /^haproxy_/, checkedBy: realPrograms },
   raid: { selectors: /^node_md_/, checkedBy: realPrograms },
   gateway: {
     selectors: /^(http_server_request_duration_seconds|traces_span_metrics)_/,
     checkedBy: "test/plan/monitoring/gateway-config.integration.test.ts",
   },
-  istio: { selectors: /^(citadel|envoy)_|^up\{job="istiod"/, checkedBy: "test/soak/mesh-stack.test.ts" },
-  "cert-manager": { selectors: /^certmanager_/, checkedBy: "test/soak/rented-servers.test.ts" },
+  istio: { selectors: /^(citadel|envoy)_|^up\{job="istiod"/, checkedBy: "test/soak/mesh/mesh-stack.test.ts" },
+  "cert-manager": { selectors: /^certmanager_/, checkedBy: "test/soak/servers/rented-servers.test.ts" },
   loki: { selectors: /^loki_|^up\{job="loki"/, reason: "its image cannot be built here" },
   "ingress-nginx": {
     selectors: /^nginx_ingress_/,

@@ -1,4 +1,4 @@
-# The requests of services behind the stack's Traefik. The names are from a scrape in test/soak/traefik-alerts.test.ts.
+# The requests of services behind the stack's Traefik. The names are from a scrape in test/soak/no-cluster/traefik-alerts.test.ts.
 rule_files: [ingress.yaml, services.yaml]
 evaluation_interval: 1m
 group_eval_order: [quorum-services-series, quorum-ingress]

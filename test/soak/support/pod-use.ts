@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseQuantity } from "../../../src/plan/objects/index.ts";
-import type { ServerOwner } from "./server-owner.ts";
+import type { ServerOwner } from "../../e2e/support/rented/server-owner.ts";
 
 export interface Amounts {
   readonly requestedMillis: number;

@@ -5,7 +5,7 @@ import { dockerHost } from "../../../src/local/tools.ts";
 import { kubeconfig, kubectl } from "../../e2e/support/quorum.ts";
 import { type ResticServer, startResticServer } from "../../e2e/support/restic-server.ts";
 import { UserRepository } from "../../support/user-repository.ts";
-import { type KubernetesProvider, RealCli } from "./real-engine/real-cli.ts";
+import { type KubernetesProvider, RealCli } from "../../e2e/support/real-engine/real-cli.ts";
 import { noMonitoring } from "./small-sections.ts";
 
 /** A way to deploy. */

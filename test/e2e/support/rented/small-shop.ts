@@ -1,0 +1,135 @@
+import { tagBases } from "../../../../src/local/build-bases.ts";
+import { file } from "./internet.ts";
+import { RentedServer } from "./servers.ts";
+import { packageArchive } from "../../../support/package-archive.ts";
+import { ofThisMachine, provideImages } from "./prod-stack.ts";
+import { guideBlock, ServerOwner } from "./server-owner.ts";
+
+/** A code block of the guide, with the test's addresses: 203.0.113.11 is the first server, .12 the second, and so on. */
+export function fromGuide(text: string): string {
+  return guideBlock(text)
+    .replaceAll(/203\.0\.113\.1(\d)/g, (_, number: string) => smallServer(Number(number)).address)
+    .replaceAll("s3.example.com", "$&:9000");
+}
+
+/** A server that is sold with 4 GiB, of which its kernel keeps a part. */
+export const smallServer = (number: number) => new RentedServer(number, 3820);
+
+const compose = `services:
+  web:
+    build: app
+    ports: ["8080:8080"]
+    environment: &database
+      DATABASE_URL: postgres://postgres:\${DB_PASSWORD}@db/postgres
+      PAYMENT_KEY: \${PAYMENT_KEY}
+    depends_on: [db]
+  worker:
+    build: app
+    command: node worker.js
+    environment: *database
+    depends_on: [db]
+  db:
+    image: postgres:18
+    environment:
+      POSTGRES_PASSWORD: \${DB_PASSWORD}
+    volumes: ["data:/var/lib/postgresql"]
+volumes:
+  data:
+`;
+
+const web = (release: string) => `const query = require("./query.js");
+const pages = {
+  "/": async () => "${release}",
+  "/client": async ({ headers }) => headers["x-forwarded-for"],
+  "/stream": (_, response) => new Promise(() => setInterval(() => response.write("."), 1000)),
+  "/order": async () => (await query("INSERT INTO orders DEFAULT VALUES RETURNING id")).id,
+  "/orders": async () => (await query("SELECT count(*) || ' ordered, ' || count(shipped) || ' shipped' AS text FROM orders")).text,
+};
+const server = require("http").createServer((request, response) =>
+  (pages[request.url.split("?")[0]] ?? pages["/"])(request, response).then(
+    (text) => response.end(String(text)),
+    (error) => response.writeHead(500).end(error.message),
+  ),
+);
+server.keepAliveTimeout = 120000;
+server.listen(8080, () => console.log("the shop is open"));
+process.on("SIGTERM", () => server.close(() => process.exit()));
+`;
+
+const files = {
+  "compose.yaml": compose,
+  ".env": "DB_PASSWORD=password-of-the-test-shop\nPAYMENT_KEY=key-of-no-bank\n",
+  ".gitignore": ".env\nnode_modules\n",
+  "app/Dockerfile": `FROM node:24-slim
+WORKDIR /app
+COPY vendor node_modules
+COPY *.js ./
+USER 1000
+EXPOSE 8080
+CMD ["node", "web.js"]
+`,
+  "app/web.js": web("first"),
+  "app/query.js": `const pool = new (require("pg").Pool)({ connectionString: process.env.DATABASE_URL, connectionTimeoutMillis: 3000 });
+pool.on("error", (error) => console.error(error.message));
+module.exports = async (text) => (await pool.query(text)).rows?.[0];
+`,
+  "app/worker.js": `const query = require("./query.js");
+const work = "CREATE TABLE IF NOT EXISTS orders (id serial, shipped timestamp); UPDATE orders SET shipped = now() WHERE shipped IS NULL";
+setInterval(() => query(work).catch((error) => console.error(error.message)), 1000);
+process.on("SIGTERM", () => process.exit());
+`,
+};
+
+/** A Compose app with a web service, a worker and PostgreSQL, whose owner follows the guide to rented servers. */
+export class SmallShop extends ServerOwner {
+  #unavailable: readonly string[] = [];
+
+  constructor() {
+    super({});
+    // No daemon answers there, so quorum starts its own on the router.
+    this.env = { DOCKER_HOST: `unix://${this.directory}/no.sock` };
+  }
+
+  /** Writes the app, installs quorum, and gets the images that `Internet` serves. */
+  async create(): Promise<void> {
+    this.#unavailable = await provideImages("registry", "victoria-logs", "caddy");
+    await tagBases();
+    this.write(files);
+    await this.shell(`npm install --prefix ../driver pg@8.23.1 && mv ../driver/node_modules app/vendor
+git init --quiet && npm install -D ${await packageArchive()}`);
+  }
+
+  /** All that the tests change in the file from `init`: the CA, the mirror, and what the servers share with this machine. */
+  async adaptStack(): Promise<void> {
+    this.edit({ ...ofThisMachine(this.#unavailable), "controlPlane/hosts/server-1/cpus": 2 });
+    await this.commit();
+  }
+
+  async commit(): Promise<void> {
+    await this.shell("git add --all && git commit --quiet --allow-empty --message 'Change the shop'");
+  }
+
+  /** Changes one line of the app: the text of its first page. */
+  async release(text: string): Promise<void> {
+    this.write({ "app/web.js": web(text) });
+    await this.commit();
+  }
+
+  /** A clone with nothing but the committed files. */
+  async clone(): Promise<SmallShop> {
+    const clone = new SmallShop();
+    await clone.shell(`git clone --quiet ${this.directory} . && npm ci`);
+    return clone;
+  }
+
+  override typed(lines: string): Promise<string> {
+    return super.typed(`export SSL_CERT_FILE=${file("site.crt")}\n${lines}`);
+  }
+
+  /** Ends its Docker daemon, and deletes it. */
+  async discard(): Promise<void> {
+    const { code, stderr } = await this.tryShell("npx quorum local reset");
+    if (code !== 0) console.error(`the Docker daemon of ${this.directory} may still run: ${stderr}`);
+    this.remove();
+  }
+}

@@ -1,0 +1,145 @@
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { expect, it, onTestFinished } from "vitest";
+import { parseDocument, stringify } from "yaml";
+import { readRendered } from "../../../src/cli/diff/rendered.ts";
+import { shellQuote } from "../../../src/plan/util/index.ts";
+import { inTemporaryDirectory } from "../../../src/system/files.ts";
+import { packageRoot } from "../../../src/system/paths.ts";
+import { run } from "../../../src/system/run.ts";
+import { ensureOfficialImages } from "../../e2e/support/official-images/build.ts";
+import { inPod } from "../../e2e/support/official-images/in-pod.ts";
+import { OwnStack } from "../../e2e/support/own-stack.ts";
+import { UserRepository } from "../../support/user-repository.ts";
+import { blocksIn } from "../../support/code-blocks.ts";
+import { checkOutRelease } from "../support/first-release.ts";
+
+const page = readFileSync(join(packageRoot, "docs/upgrading.md"), "utf8");
+const forksPage = readFileSync(join(packageRoot, "docs/upgrading-forks.md"), "utf8");
+
+/** A commit whose package is 0.2.1 with later fixes. */
+const previous = "7f5be20a";
+
+/** The sections of both pages, the latest release first. That of 0.2 names no commit. */
+const allSections = (page + forksPage).split(/^## /m).map((text) => {
+  const release = text.startsWith("What restarts") ? previous : /^From .*`(\w+)`/.exec(text)?.[1];
+  const [paragraph = ""] = /^\*\*Restarts:\*\*[^]*?\n\n/m.exec(text) ?? [];
+  const restarts = [...paragraph.matchAll(/`([\w-]+)`/g)].map(([, name = ""]) => name);
+  return { release: release ?? "", restarts };
+});
+const sections = allSections.filter(({ release }) => release !== "");
+
+const stackFiles = { dev: "Pulumi.dev.yaml", prod: "Pulumi.prod.yaml", everything: "test/fixtures/everything.yaml" };
+
+/** The pod templates of a render's long-running workloads, by name. */
+function podTemplates(directory: string): Map<string, unknown> {
+  const workloads = [...readRendered(directory, "--out").objects.values()].filter(({ kind }) =>
+    ["Deployment", "StatefulSet", "DaemonSet"].includes(kind),
+  );
+  return new Map(workloads.map((one) => [one.metadata.name, (one["spec"] as { template: unknown }).template]));
+}
+
+/** Renders a stack file of a release with its code and with today's. @returns what restarts, with `services` for the user's own */
+async function restartsOf(checkout: string, stack: string, file: string): Promise<string[]> {
+  const document = parseDocument(readFileSync(file, "utf8"));
+  // The charts of Istio and cert-manager would have to be downloaded.
+  if (document.getIn(["config", "quorum:mesh", "mode"]) === "install") {
+    document.setIn(["config", "quorum:mesh", "mode"], "existing");
+  }
+  for (const key of ["mesh.kiali", "mesh.external.bank.gateway", "ingress.acme"]) {
+    const path = `config.quorum:${key}`.split(".");
+    if (document.hasIn(path)) document.deleteIn(path);
+  }
+  writeFileSync(file, document.toString());
+  const render = async (cwd: string, name: string): Promise<Map<string, unknown>> => {
+    const out = join(checkout, `${stack}-${name}`);
+    const main = existsSync(join(cwd, "engine/cli.ts")) ? "engine/cli.ts" : "src/cli/main.ts";
+    await run(process.execPath, [main, "render", "--stack", stack, "--config-file", file, "--out", out], { cwd });
+    return podTemplates(out);
+  };
+  const [before, after] = [await render(checkout, "before"), await render(packageRoot, "after")];
+  expect(before.size).toBeGreaterThan(5);
+  const isService = (name: string): boolean =>
+    document.hasIn(["config", "quorum:services", name.replace(/-v\d.*/, "")]);
+  return [...before]
+    .filter(([name, template]) => !isDeepStrictEqual(template, after.get(name)))
+    .map(([name]) => (isService(name) ? "services" : name));
+}
+
+it("has a section for each earlier release", () => {
+  expect(sections.map(({ release }) => release)).toEqual(["c05a0671", previous, "8f6fe22a", "ff2fb6a", "c3725c9"]);
+});
+
+it.each(sections)("lists exactly the pod templates that have changed since $release", (section) =>
+  inTemporaryDirectory(join(tmpdir(), "quorum-upgrading-"), async (checkout) => {
+    checkOutRelease(checkout, section.release);
+    const changed = new Set<string>();
+    for (const [stack, path] of Object.entries(stackFiles)) {
+      const file = join(checkout, path);
+      if (existsSync(file)) for (const name of await restartsOf(checkout, stack, file)) changed.add(name);
+    }
+    // Readers also follow the sections above their own.
+    const above = allSections.slice(0, allSections.indexOf(section)).flatMap(({ restarts }) => restarts);
+    expect(section.restarts.toSorted()).toEqual([...changed].filter((name) => !above.includes(name)).sort());
+  }),
+);
+
+it(`a project of ${previous} upgrades by the page's commands, moves to edition 4, and keeps every row`, async () => {
+  const stack = new OwnStack("upgraded");
+  const project = new UserRepository("upgraded", {
+    ".gitignore": "node_modules/\n.quorum/\n",
+    "package.json": '{ "private": true, "type": "module" }\n',
+    "Pulumi.yaml": "name: upgraded\nruntime: nodejs\nmain: quorum.mjs\n",
+    "quorum.mjs": 'import { deploy } from "quorum/stack";\n\nexport default await deploy();\n',
+  });
+  onTestFinished(async () => {
+    await project.tryShell("npx --no quorum down --yes");
+    project.remove();
+  });
+  const db = {
+    image: "postgres:15",
+    env: { PGDATA: "/var/lib/postgresql/data/main" },
+    secrets: { generated: { POSTGRES_PASSWORD: "db/password" } },
+    volumes: { data: { mountPath: "/var/lib/postgresql/data", storageGiB: 1 } },
+  };
+  const config = stack.sections({
+    edition: 3,
+    images: { ...stack.images, builds: {}, digests: "allowed" },
+    services: { db },
+    security: { generatedSecrets: { db: {} } },
+  });
+  const file = `Pulumi.${stack.name}.yaml`;
+  project.write({ [file]: stringify({ config }) });
+  await ensureOfficialImages(["postgres"], console.log);
+  await project.shell(`git init --quiet
+  git clone --quiet --no-checkout ${shellQuote(packageRoot)} ../old
+  (cd ../old && git checkout --quiet ${previous} && npm run build && npm pack ./dist)
+  mv ../old/quorum-*.tgz .
+  npm install -D ./quorum-*.tgz
+  npx quorum up --engine direct
+  git add --all
+  git commit --quiet --message 'Deploy the database'`);
+  const sql = (text: string) => inPod(stack, "db", `psql -U postgres -tAc "${text}"`);
+  await sql("CREATE TABLE orders AS SELECT generate_series(1, 5000) id, random() price");
+  const state = async () => ({
+    rows: await sql("SELECT count(*), md5(string_agg(orders::text, '' ORDER BY id)) FROM orders"),
+    started: await sql("SELECT pg_postmaster_start_time()"),
+    password: await inPod(stack, "db", "printenv POSTGRES_PASSWORD"),
+  });
+  const before = await state();
+  expect(before.rows).toMatch(/^5000\|/);
+
+  const blocks = blocksIn("docs/upgrading.md", "sh");
+  expect(blocks).toHaveLength(2);
+  const [upgrade = "", changeEdition = ""] = blocks;
+  await project.shell(`cd ${shellQuote(packageRoot)} && npm run install-in ${shellQuote(project.directory)}`);
+  await project.shell(upgrade);
+  expect(await state()).toEqual(before);
+
+  project.write({ [file]: project.read(file).replace("quorum:edition: 3", "quorum:edition: 4") });
+  expect(project.read(file)).toContain("quorum:edition: 4");
+  await project.shell(changeEdition);
+  expect(await state()).toEqual(before);
+});

@@ -1,0 +1,80 @@
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { tagBases } from "../../../src/local/build-bases.ts";
+import { ensureImages } from "../../../src/local/local-images.ts";
+import { runsPackaged } from "../../../src/local/toolchain/index.ts";
+import { Internet } from "../../e2e/support/rented/internet.ts";
+import { packageArchive } from "../../support/package-archive.ts";
+import { smallApp } from "../../support/user-repository.ts";
+import { startContainerdStore } from "../support/containerd-store.ts";
+import { ofThisMachine } from "../../e2e/support/rented/prod-stack.ts";
+import { ServerOwner } from "../../e2e/support/rented/server-owner.ts";
+import { smallServer } from "../../e2e/support/rented/small-shop.ts";
+
+// The stack file names the shipped Kubernetes, which conda-forge does not have: run it with QUORUM_COMPILE=1.
+describe.skipIf(runsPackaged())("a server whose owner builds with Docker's containerd store", () => {
+  const [internet, server] = [new Internet(), smallServer(1)];
+  const init = `npx quorum init prod --host debian@${server.address} --domain shop.example.com`;
+  const up = "npx quorum up --stack prod 2>&1";
+  let shop: ServerOwner;
+  let blog: ServerOwner;
+  let docker: Awaited<ReturnType<typeof startContainerdStore>>;
+  const answer = () =>
+    shop.typed(
+      `npx quorum exec shop --stack prod -- node -e 'fetch("http://localhost:8080").then((r) => r.text()).then(console.log)'`,
+    );
+
+  beforeAll(async () => {
+    [shop, blog] = [new ServerOwner(), new ServerOwner()];
+    await ensureImages(["registry", "node"], console.log);
+    await tagBases();
+    docker = await startContainerdStore();
+    shop.env = blog.env = docker.env;
+    await shop.shell(`git init --quiet && npm install -D ${await packageArchive()}`);
+    await blog.shell(
+      `git init --quiet && cp -al ${shop.directory}/node_modules . && cp ${shop.directory}/package*.json .`,
+    );
+    await internet.start();
+    await internet.startAgent();
+    await server.create();
+    for (const owner of [shop, blog]) {
+      console.log(await owner.typed(`${init} 2>&1`));
+      owner.edit(ofThisMachine([]));
+      // one-server.test.ts has these parts.
+      owner.edit({
+        ingress: undefined,
+        "services/shop/ingress": undefined,
+        monitoring: { prometheus: { enabled: false } },
+        "controlPlane/network": { firewall: true },
+        policy: { enforcement: "advisory" },
+      });
+    }
+  });
+
+  afterAll(async () => {
+    await server.remove();
+    await internet.stop();
+    await docker[Symbol.asyncDispose]();
+    for (const owner of [shop, blog]) owner.remove();
+  });
+
+  test("runs the image from its own registry, which gets one layer for a changed line", async () => {
+    console.log(await shop.typed(up));
+    expect(await answer()).toBe("hello\n");
+    expect(await shop.typed("docker info && docker image ls")).toMatch(
+      /io\.containerd\.snapshotter[^]*registry\.quorum\.internal/,
+    );
+    shop.write(smallApp("changed", 8080));
+    expect(await shop.typed(up)).toMatch(/sent 1 of \d+ layers/);
+    expect(await answer()).toBe("changed\n");
+  });
+
+  test("refuses the stack of another repository with the same names, before that is built", async () => {
+    for (const command of [`! ${up}`, `rm Pulumi.prod.yaml; ! ${init} 2>&1`]) {
+      const output = await blog.typed(command);
+      console.log(output);
+      expect(output).toMatch(/already runs stack prod of \S+ in cluster shop-prod/);
+      expect(output).not.toMatch(/reset|building/);
+    }
+    expect(await answer()).toBe("changed\n");
+  });
+});
