@@ -1,155 +1,12 @@
-import { spawn } from "node:child_process";
-import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { setPriority, tmpdir } from "node:os";
-import { join, relative } from "node:path";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { readStart } from "../test/e2e/support/quorum.ts";
-import { startDevStack, prepare, wholeRun } from "../test/e2e/support/setup.ts";
-import { stopLocal } from "../src/local/cluster.ts";
-import { inTemporaryDirectory } from "../src/system/files.ts";
-import { ensureDir, stateDir } from "../src/system/paths.ts";
-import { refuseIfInterrupted } from "../src/system/process.ts";
-import { git } from "./package/version.ts";
-import { readResults, remainingFiles, runFiles, soakReport, type SoakResult } from "./soak-run.ts";
-
-interface Counts {
-  passed: number;
-  failed: number;
-  skipped: number;
-}
-
-interface Report {
-  readonly success: boolean;
-  readonly testResults: readonly {
-    readonly name: string;
-    readonly startTime: number;
-    readonly endTime: number;
-    readonly status: string;
-    /** Why the file itself did not load. */
-    readonly message: string;
-    readonly assertionResults: readonly {
-      readonly status: string;
-      readonly fullName: string;
-      readonly failureMessages: readonly string[];
-    }[];
-  }[];
-  readonly numPassedTests: number;
-  readonly numPendingTests: number;
-  readonly numTodoTests: number;
-}
-
-const root = join(import.meta.dirname, "..");
-
-/** A test file or a setup step, and its duration in milliseconds. */
-interface Taken {
-  readonly what: string;
-  readonly millis: number;
-}
+import { startDevStack, prepare } from "../test/e2e/support/setup.ts";
+import { type Counts, runProject, type Taken } from "./run-project.ts";
 
 /** How many of the slowest are listed at the end. */
 const listed = 10;
-
-/**
- * A line for each failed test and each file that did not load, with the first line of the reason; one line for the
- * whole run if it failed with an error outside its tests.
- */
-function failures(project: string, code: number, { success, numPassedTests, testResults }: Report): string[] {
-  const lines = testResults.flatMap(({ name, status, message, assertionResults }) => {
-    const failed = assertionResults
-      .filter((test) => test.status === "failed")
-      .map(({ fullName, failureMessages: [why = ""] }) => ({ what: ` > ${fullName}`, why }));
-    const all = failed.length === 0 && status === "failed" ? [{ what: "", why: message }] : failed;
-    return all.map(({ what, why }) => `  ${relative(root, name)}${what}: ${why.split("\n", 1)[0] ?? ""}`);
-  });
-  if (lines.length > 0 || (code === 0 && success && numPassedTests > 0)) return lines;
-  return [
-    `  ${project}: ${numPassedTests === 0 ? "ran no test" : "an error outside of its tests"}; its output above has the details`,
-  ];
-}
-
-/** Lowers the CPU priority of a process. @param pid a session leader */
-function lowerPriority(pid: number): void {
-  setPriority(pid, 10);
-  // With autogroups, Linux divides CPU time between sessions first, so a priority counts only within one.
-  const session = `/proc/${pid}/autogroup`;
-  if (existsSync(session)) writeFileSync(session, "10");
-}
-
-/**
- * Runs one vitest project and counts its tests. A project that could not run at all counts as one failure.
- *
- * @param inBackground buffers its output until it ends, because another project prints in the meantime
- */
-async function runProject(
-  project: string,
-  directory: string,
-  extra: readonly string[],
-  inBackground: boolean,
-): Promise<Counts & { readonly taken: readonly Taken[]; readonly failures: readonly string[] }> {
-  const reportFile = join(directory, `${project}.json`);
-  const args = [
-    join(root, "node_modules", "vitest", "vitest.mjs"),
-    ...["run", "--project", project, "--reporter", "default", "--reporter", "json", `--outputFile=${reportFile}`],
-    // Named files are in one or two projects, and the others have nothing to run; a run without any test fails as a
-    // whole.
-    ...(extra.length > 0 ? ["--passWithNoTests"] : []),
-    ...extra,
-  ];
-  const startedAt = Date.now();
-  const code = await new Promise<number>((resolve, reject) => {
-    const buffered: Buffer[] = [];
-    const output = inBackground ? "pipe" : "inherit";
-    const covered = extra.includes("--coverage");
-    const env = {
-      ...process.env,
-      [wholeRun]: "1",
-      // V8's coverage is less precise for code from the compile cache.
-      ...(covered ? { NODE_DISABLE_COMPILE_CACHE: "1" } : {}),
-    };
-    // Requests to clusters have timeouts; other tests use only the CPU time that the clusters leave.
-    const child = spawn(process.execPath, args, {
-      cwd: root,
-      env,
-      stdio: ["ignore", output, output],
-      detached: inBackground,
-    });
-    if (inBackground && child.pid !== undefined) lowerPriority(child.pid);
-    for (const stream of [child.stdout, child.stderr]) stream?.on("data", (part: Buffer) => buffered.push(part));
-    const pass = (signal: NodeJS.Signals) => child.kill(signal);
-    process.once("SIGINT", pass).once("SIGTERM", pass);
-    child.once("error", reject);
-    child.once("close", (exitCode) => {
-      process.off("SIGINT", pass).off("SIGTERM", pass);
-      process.stdout.write(Buffer.concat(buffered));
-      resolve(exitCode ?? 1);
-    });
-  });
-  let report: Report;
-  try {
-    report = JSON.parse(readFileSync(reportFile, "utf8")) as Report;
-  } catch {
-    return { passed: 0, failed: 1, skipped: 0, taken: [], failures: [`  ${project}: ended without a report`] };
-  }
-  const isEmpty = extra.length > 0 && code === 0 && report.testResults.length === 0;
-  // Some soak files need what only some machines have; the suite lists them as skipped.
-  const isSkipped = project === "soak" && code === 0 && report.success && report.numPendingTests > 0;
-  const failed = isEmpty || isSkipped ? [] : failures(project, code, report);
-  // A file whose tests are all skipped has the time at which vitest itself started.
-  const lived = report.testResults.filter(({ startTime, endTime }) => endTime > startTime);
-  const firstTest = Math.min(Date.now(), ...lived.map(({ startTime }) => startTime));
-  return {
-    passed: report.numPassedTests,
-    failed: failed.length,
-    skipped: report.numPendingTests + report.numTodoTests,
-    failures: failed,
-    taken: [
-      { what: `before the first test of ${project}`, millis: firstTest - startedAt },
-      ...report.testResults.map(({ name, startTime, endTime }) => ({
-        what: relative(root, name),
-        millis: endTime - startTime,
-      })),
-    ],
-  };
-}
 
 /** Waits for all, so that none is left running. @throws the first failure */
 async function allEnded(work: readonly Promise<void>[]): Promise<void> {
@@ -180,66 +37,21 @@ const suites: Readonly<Record<string, Suite>> = {
   cluster: { ...stories, withoutCluster: [] },
   e2e: { ...stories, withoutCluster: ["integration"] },
   all: { ...stories, withoutCluster: ["integration", "unit"] },
-  soak: { onClusters: ["soak"], withoutCluster: [] },
 };
-
-const soakOptions = ["--restart", "--list"];
-
-async function runSoakFile(file: string): Promise<SoakResult> {
-  const commit = (await git(root, "rev-parse", "--short=8", "HEAD")) ?? "";
-  const startedAt = performance.now();
-  const { passed, failed, skipped, failures } = await inTemporaryDirectory(
-    join(tmpdir(), "quorum-test-"),
-    (directory) => runProject("soak", directory, [file], false),
-  );
-  return { passed, failed, skipped, failures, commit, seconds: (performance.now() - startedAt) / 1000 };
-}
-
-/** `npm run test:soak`: continues an unfinished suite, or starts a new one. Named files run whatever their last result. */
-async function runSoak(argv: readonly string[]): Promise<number> {
-  const names = argv.filter((word) => !soakOptions.includes(word));
-  const all = globSync("test/soak/**/*.test.ts", { cwd: root }).sort();
-  const files = all.filter((file) => names.length === 0 || names.some((name) => join(root, file).includes(join(name))));
-  if (files.length === 0) throw new Error(`no file of test/soak matches ${names.join(" or ")}`);
-  const resultsPath = join(ensureDir(stateDir), "soak-results.json");
-  const remaining = () => (names.length > 0 ? files : remainingFiles(files, readResults(resultsPath)));
-  let stopped = false;
-  if (!argv.includes("--list")) {
-    if (argv.includes("--restart") || remaining().length === 0) rmSync(resultsPath, { force: true });
-    try {
-      await prepare();
-      await runFiles(remaining(), {
-        resultsPath,
-        refuseIfInterrupted,
-        startCluster: startDevStack,
-        stopCluster: stopLocal,
-        runFile: runSoakFile,
-      });
-    } catch (error) {
-      stopped = true;
-      console.error((error as Error).message);
-    }
-  }
-  const { text, success } = soakReport(files, readResults(resultsPath));
-  console.log(text);
-  return success && !stopped ? 0 : 1;
-}
 
 /** `npm test -- [SUITE] [arguments of vitest]`; without a suite, the unit tests. */
 export async function main(argv: string[]): Promise<number> {
   const namesSuite = /^\w+$/.test(argv[0] ?? "");
   const [name = "", ...rest] = namesSuite ? argv : ["unit", ...argv];
-  const suite = suites[name];
-  if (suite === undefined)
-    throw new Error(
-      `test is asked for "${name}", but it knows ${Object.keys(suites).join(", ")}; name one of them or none`,
-    );
   // Hundreds of Go processes live for a second here: more memory is cheaper than garbage collection, a quarter of their
   // work.
   process.env["GOGC"] ??= "400";
-  // An option of vitest can select a part of a file, so such a run is not recorded.
-  if (name === "soak" && rest.every((word) => !word.startsWith("-") || soakOptions.includes(word)))
-    return runSoak(rest);
+  if (name === "soak") return (await import("./soak/main.ts")).runSoak(rest);
+  const suite = suites[name];
+  if (suite === undefined)
+    throw new Error(
+      `test is asked for "${name}", but it knows ${Object.keys(suites).join(", ")}, soak; name one of them or none`,
+    );
   const directory = mkdtempSync(join(tmpdir(), "quorum-test-"));
   const total: Counts = { passed: 0, failed: 0, skipped: 0 };
   const taken: Taken[] = [];

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { z } from "zod";
-import { attempt } from "../src/plan/util/index.ts";
+import { attempt } from "../../src/plan/util/index.ts";
 
 const resultSchema = z.object({
   passed: z.number(),

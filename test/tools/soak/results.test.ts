@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { packageRoot } from "../../src/system/paths.ts";
+import { packageRoot } from "../../../src/system/paths.ts";
 import {
   readResults,
   remainingFiles,
@@ -10,7 +10,7 @@ import {
   soakReport,
   type SoakResult,
   withoutDev,
-} from "../../tools/soak-run.ts";
+} from "../../../tools/soak/results.ts";
 
 const passed: SoakResult = { passed: 2, failed: 0, skipped: 0, failures: [], seconds: 61.4, commit: "0123abcd" };
 const failed: SoakResult = { ...passed, failed: 1, failures: ["  b > restores: timed out"] };
