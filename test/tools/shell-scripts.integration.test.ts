@@ -5,7 +5,13 @@ import { packageRoot } from "../../src/system/paths.ts";
 import { isMissing } from "../support/missing-program.ts";
 
 test.skipIf(isMissing("shellcheck"))("shellcheck has no warning about any shell script", async () => {
-  const directories = ["components/programs/**/*.sh", "src/cli/**/*.sh", "src/local/host/*", ".github/scripts/*"];
+  const directories = [
+    "components/programs/**/*.sh",
+    "src/cli/**/*.sh",
+    "src/local/host/*",
+    ".github/scripts/*",
+    ".ci/run",
+  ];
   const files = directories.flatMap((directory) => globSync(directory, { cwd: packageRoot }));
   const args = ["--severity=warning", "--format=gcc", ...files];
   const { code, stdout, stderr } = await runProcess("shellcheck", args, { cwd: packageRoot });
