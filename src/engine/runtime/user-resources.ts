@@ -1,4 +1,5 @@
-import { userMark } from "../../program/user-components.ts";
+import { userAnnotation, userMark, withoutComponent } from "../../program/user-components.ts";
+import { valueAt } from "../../plan/util/index.ts";
 
 /** A resource of a program or of Pulumi's state. */
 export interface Resource {
@@ -12,14 +13,8 @@ export interface Resource {
 const controlPlane = "::quorum:control-plane:ControlPlane::control-plane";
 const clusterProvider = "::pulumi:providers:kubernetes::cluster";
 
-/** The resources that Pulumi or `deploy()` declare outside of any component. Give new ones a component as their parent. */
-const withoutComponent = [
-  /::pulumi:pulumi:Stack::/,
-  /::pulumi:providers:(kubernetes::cluster$|[^:]+::default(_|$))/,
-  /:ConfigMap::existing-grafana-dashboards-/,
-  /\.istio\.io\/\w+:\w+::(mesh-egress|edge-tokens)-/,
-  /cert-manager\.io\/v1:Certificate::(certificate-.+-(monitoring-authority|server-tls)$|monitoring-)/,
-];
+/** The resources that every stack has outside of any component. */
+const stackAndProviders = /::pulumi:pulumi:Stack::|::pulumi:providers:(kubernetes::cluster$|[^:]+::default(_|$))/;
 
 /** The URNs of the resources that the user's own code has declared beside `deploy()`. A program that does not call it has none. */
 export function userResources(resources: readonly Resource[]): Set<string> {
@@ -34,11 +29,13 @@ export function userResources(resources: readonly Resource[]): Set<string> {
 }
 
 function isUserTree({ urn, type, inputs }: Resource, tree: readonly Resource[]): boolean {
-  if (!type.startsWith("quorum:")) return !withoutComponent.some((pattern) => pattern.test(urn));
+  if (!type.startsWith("quorum:") && !withoutComponent.some((pattern) => pattern.test(urn)))
+    return !stackAndProviders.test(urn);
   if (type === "quorum:control-plane:ControlPlane") return !urn.endsWith(controlPlane);
-  // A component that is declared before deploy() has no mark, but it cannot have the stack's provider either.
+  // A resource that is declared before deploy() has no mark, but it cannot have the stack's provider either.
   const objects = tree.filter((each) => each.type.startsWith("kubernetes:"));
   const hasOtherProvider =
     objects.length > 0 && !objects.some(({ provider }) => provider?.includes(`${clusterProvider}::`));
-  return inputs?.[userMark] === true || hasOtherProvider;
+  const isAnnotated = valueAt(inputs, ["metadata", "annotations", userAnnotation]) !== undefined;
+  return inputs?.[userMark] === true || isAnnotated || hasOtherProvider;
 }

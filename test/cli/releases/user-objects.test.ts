@@ -5,7 +5,7 @@ import { fakeKubectl } from "../../support/served-programs.ts";
 const runInClone = installedCopy();
 const image = `registry.example.com/api:1.0.0@sha256:${"a".repeat(64)}`;
 
-/** Runs a command in a checkout whose `extend` has this code. */
+/** Runs a command in a checkout whose `extend` has this code, and a Certificate whose resource is named like one of quorum's. */
 function run(line: string, version: string, extend: string) {
   const stack = {
     platform: "shared",
@@ -18,6 +18,9 @@ const [k8s, { Workload }, { deploy }] = ["@pulumi/kubernetes", "../../components
 module.exports = () => deploy({ extend: ({ provider, namespace }) => {
   const flags = (name, value) => new k8s.core.v1.ConfigMap(name, { metadata: { name, namespace }, data: { value } }, { provider });
   const workload = (name) => new Workload(name, { namespace, image: "${image}" }, { provider });
+  new k8s.apiextensions.CustomResource("monitoring-own", {
+    apiVersion: "cert-manager.io/v1", kind: "Certificate", metadata: { name: "own-certificate", namespace }, spec: { secretName: "${version}" },
+  }, { provider });
   ${extend}
 } });`;
   return runInClone(

@@ -22,9 +22,12 @@ function workload(name: string, more: Partial<StateResource> = {}, inputs = {}) 
   const placed = { parent: component.urn, provider: `${cluster.urn}::id`, ...more };
   return [component, resource("kubernetes:apps/v1:Deployment", name, placed)];
 }
+const certificate = (name: string, more: Partial<StateResource> = {}) =>
+  resource("kubernetes:cert-manager.io/v1:Certificate", name, { provider: `${cluster.urn}::id`, ...more });
 const app = (...used: StateResource[]) => [
   resource("quorum:control-plane:ControlPlane", "control-plane"),
   cluster,
+  certificate("monitoring-tls"),
   ...workload("web", { dependencies: used.map(({ urn }) => urn) }),
 ];
 const db = resource("aws:rds/instance:Instance", "db");
@@ -45,6 +48,7 @@ test.each([
   ["a cloud's resource", [db]],
   ["a component of quorum in extend", workload("own", {}, { declaredByUser: true }).slice(0, 1)],
   ["a component of quorum before deploy()", workload("own", { provider: "another" })],
+  ["an object with a name like quorum's before deploy()", [certificate("monitoring-own", { provider: "another" })]],
   ["a second control plane", [resource("quorum:control-plane:ControlPlane", "other")]],
 ])("a rollback spares %s, whether the state, the program or both have it", async (_, own) => {
   const all = [...app(), ...own];
