@@ -29,14 +29,19 @@ import {
 /**
  * One table of stories for each way to deploy, with the installed package, and each step in a new clone. Every story can run alone after
  * the first deployment: `-t "plain pulumi up"` selects a way, `-t drift` a story.
+ *
+ * Plain `pulumi up` runs the checks that all ways share. The other ways run what depends on their engine, and have their other refusals
+ * in test/cli/refusals.test.ts.
  */
 const ways: readonly Way[] = [
   { name: "the direct engine", stack: "prod-direct", port: 9510 },
   { name: "quorum up on a backend", stack: "prod-backend", port: 9513, provider: "real" },
   { name: "plain pulumi up", stack: "prod-plain", port: 9516, provider: "real", isPlain: true },
   { name: "newer provider, quorum", stack: "prod-newer", port: 9519, provider: "stand-in" },
-  { name: "newer provider, pulumi", stack: "prod-latest", port: 9522, provider: "stand-in", isPlain: true },
 ];
+
+/** The stand-in only runs the stories that depend on how a provider creates, replaces and refreshes objects. */
+type Kind = "plain" | "direct" | "backend" | "stand-in";
 
 interface Refusal {
   readonly of: string;
@@ -44,8 +49,8 @@ interface Refusal {
   readonly arrange: (shop: TeamShop) => Change["set"] | Promise<Change["set"]>;
   /** Parts of the message, the same for every way. */
   readonly says: (stack: string) => readonly string[];
-  /** Whether a provider would otherwise replace the object, or fail on it. @default false */
-  readonly concernsProvider?: boolean;
+  /** The ways that run it besides plain `pulumi up`. */
+  readonly also?: readonly Kind[];
 }
 
 const renamedVolume = { "services.files.volumes": { uploads: backedUp } };
@@ -61,6 +66,7 @@ const refusals: readonly Refusal[] = [
   },
   {
     of: "an empty volume in place of data",
+    also: ["direct", "backend"],
     arrange: () => renamedVolume,
     says: () => ["is refused; no object was changed:", "set claimName: files-data"],
   },
@@ -71,7 +77,7 @@ const refusals: readonly Refusal[] = [
   },
   {
     of: "an immutable field of a workload with data",
-    concernsProvider: true,
+    also: ["stand-in"],
     arrange: () => ({ "services.db.podManagement": "OrderedReady" }),
     says: (stack) => [
       "the API server rejects 1 object:",
@@ -80,7 +86,7 @@ const refusals: readonly Refusal[] = [
   },
   {
     of: "a foreign object",
-    concernsProvider: true,
+    also: ["stand-in"],
     arrange: async (shop) => {
       await shop.kubectl("create", "serviceaccount", "extra");
       onTestFinished(async () => void (await shop.kubectl("delete", "serviceaccount", "extra")));
@@ -161,9 +167,15 @@ afterAll(async () => {
 describe.each(ways)("$name:", (way) => {
   const { stack, port, isPlain = false } = way;
   const isDirect = way.provider === undefined;
-  /** The stand-in only runs the stories that depend on how a provider creates, replaces and refreshes objects. */
-  const isStandIn = way.provider === "stand-in";
-  const story = test.skipIf(isStandIn);
+  const ownKind: Kind = isPlain ? "plain" : isDirect ? "direct" : way.provider === "real" ? "backend" : "stand-in";
+  /** Declares a story for these ways only, as a skipped test fails a soak run. */
+  const testOn =
+    (...kinds: Kind[]) =>
+    (name: string, body: () => Promise<void>) => {
+      if (kinds.includes(ownKind)) test(name, body);
+    };
+  const story = testOn("plain", "backend", "direct");
+  const pulumiStory = testOn("plain", "backend");
   const url = `http://localhost:${port}`;
   let shop: TeamShop;
   let firstOutput: string;
@@ -236,7 +248,7 @@ describe.each(ways)("$name:", (way) => {
     expect(await shop.kubectl("get", "deployment/web", ...managers)).toMatch(isDirect ? /quorum/ : /pulumi-kubernetes/);
   });
 
-  story("the first backup is verified, and fails the run if its store rejects it", async () => {
+  testOn("plain")("the first backup is verified, and fails the run if its store rejects it", async () => {
     expect(firstOutput).toContain("files/data: first backup with these settings");
     // The run fails after its release is deployed, and later runs are refused if their clone lacks that commit.
     await shop.push({ set: { "backup.password": "another password altogether" } });
@@ -246,7 +258,7 @@ describe.each(ways)("$name:", (way) => {
     expect(output).toContain("the stack is deployed, but its backups do not work");
   });
 
-  story("the outputs have the URLs of the app and the dashboards", async () => {
+  pulumiStory("the outputs have the URLs of the app and the dashboards", async () => {
     const json = isPlain ? await shop.run("pulumi stack output --json") : await quorum("output --json");
     const { urls } = JSON.parse(json.slice(json.indexOf("{"), json.lastIndexOf("}") + 1)) as {
       urls: Record<string, string>;
@@ -282,14 +294,14 @@ describe.each(ways)("$name:", (way) => {
     expect(await schedule()).toBe("0 0 1 1 *");
   });
 
-  for (const { of, arrange, says, concernsProvider = false } of refusals) {
-    (concernsProvider ? test : story)(`refuses ${of}`, async () => {
+  for (const { of, arrange, says, also = [] } of refusals) {
+    testOn("plain", ...also)(`refuses ${of}`, async () => {
       await expectRefusal(await arrange(shop), says(stack));
       await expectData();
     });
   }
 
-  story("refuses to start a service whose restore is unfinished", async () => {
+  testOn("plain")("refuses to start a service whose restore is unfinished", async () => {
     await quorum("backup run files/data");
     const restore = "backup restore files/data --overwrite --yes";
     const stopped = `kubectl wait deployment/files --namespace ${stack} --for=jsonpath={.spec.replicas}=0 --timeout=180s`;
@@ -315,7 +327,7 @@ describe.each(ways)("$name:", (way) => {
     await expectData();
   });
 
-  story("the changes of quorum dev are undone by the next deployment", async () => {
+  pulumiStory("the changes of quorum dev are undone by the next deployment", async () => {
     await deploy("before-dev");
     const deployed = await answer();
     const clone = await shop.clone();
@@ -328,7 +340,7 @@ describe.each(ways)("$name:", (way) => {
     await answerAt(url, deployed);
   });
 
-  story("a worker without a probe that crashes after 3 s fails the run", async () => {
+  pulumiStory("a worker without a probe that crashes after 3 s fails the run", async () => {
     // Pulumi's provider accepts a StatefulSet as soon as its pod is ready. For a Deployment, it fails by itself after ten minutes.
     const command = ["sh", "-c", "sleep 3; echo no queue; exit 1"];
     const worker = { ...busybox, kind: "StatefulSet", port: undefined, protocol: undefined, command };
@@ -339,7 +351,7 @@ describe.each(ways)("$name:", (way) => {
     expect(await shop.kubectl("get", "statefulsets", "--output=name")).not.toContain("worker");
   });
 
-  test.skipIf(isDirect)("before edition 4, a replacement that loses no data only gets a warning", async () => {
+  testOn("plain", "stand-in")("before edition 4, a replacement that loses no data only gets a warning", async () => {
     const ordered = { "services.cache.podManagement": "OrderedReady" };
     await expectRefusal(ordered, ["the API server rejects 1 object:", `StatefulSet ${stack}/cache`]);
     const before = await uidOf("statefulset/cache");
@@ -352,12 +364,11 @@ describe.each(ways)("$name:", (way) => {
     await expectData();
   });
 
-  story(
+  testOn("plain")(
     "before edition 4, a policy that is mandatory only by default is a warning for Pulumi's own commands",
     async () => {
       const byDefault = { edition: 3, "policy.enforcement": undefined };
       const says = [`stack ${stack} violates the policy, so nothing was changed`];
-      if (!isPlain) return void (await expectRefusal(byDefault, says));
       await expectRefusal({ ...byDefault, "policy.enforcement": "mandatory" }, says);
       expect(await deploy("violating", { set: byDefault })).toMatch(/warning: [^]*protected-data/);
     },
@@ -366,7 +377,7 @@ describe.each(ways)("$name:", (way) => {
   /** Undoes the stories of edition 3. */
   const current = { edition: 4, "policy.enforcement": "advisory" };
 
-  test("an empty volume is deployed with the line that its refusal prints", async () => {
+  testOn("plain", "stand-in")("an empty volume is deployed with the line that its refusal prints", async () => {
     const refused = await expectRefusal({ ...current, ...renamedVolume }, ["quorum:allowEmptyVolumes: {"]);
     const allowEmptyVolumes: unknown = parse(/quorum:allowEmptyVolumes: (\{ .*? \})/.exec(refused)?.[1] ?? "");
     await deploy("emptied", { set: { ...current, ...renamedVolume, allowEmptyVolumes } });
@@ -374,7 +385,7 @@ describe.each(ways)("$name:", (way) => {
     expect(await claims()).toContain("files-uploads");
   });
 
-  test.skipIf(isPlain || isStandIn)("an empty volume is deployed with --allow-empty-volumes", async () => {
+  testOn("backend", "direct")("an empty volume is deployed with --allow-empty-volumes", async () => {
     await inPod("deployment/files", "touch /data/old");
     await deploy("flagged", { set: { "services.files.volumes": { other: backedUp } } }, "--allow-empty-volumes");
     expect(await inPod("deployment/files", "ls /data")).toBe("");
@@ -389,7 +400,7 @@ describe.each(ways)("$name:", (way) => {
     expect(await inPod("statefulset/db", "cat /data/orders")).toBe("3 orders\n");
   });
 
-  story("a variable can become a secret", async () => {
+  pulumiStory("a variable can become a secret", async () => {
     const secrets = { env: { HANGING_URL: "http://secret" } };
     await deploy("secret", { set: { "services.web.env.HANGING_URL": undefined, "services.web.secrets": secrets } });
     const variable = () => inPod("deployment/web", "printenv HANGING_URL");
