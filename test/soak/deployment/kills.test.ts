@@ -1,10 +1,25 @@
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { killAtOutput } from "../../e2e/support/kill-command.ts";
 import { appUrl, managedState, editedDev, pods, setPath, succeed } from "../../e2e/support/quorum.ts";
 
-const kills = 20;
-/** An `up` that finishes before it is killed proves nothing, and is not counted. */
-const mostRounds = 3 * kills;
+interface Moment {
+  readonly name: string;
+  /** The output of `up` that precedes the moment, and the time from there. */
+  readonly output: RegExp;
+  readonly millis: number;
+  /** Whether the killed run removes the two services, instead of adding them. */
+  readonly removes?: boolean;
+  /** Whether the next run repeats the change, instead of undoing it. */
+  readonly isRepeated?: boolean;
+}
+
+const moments: readonly Moment[] = [
+  { name: "before it has a plan", output: /^/, millis: 1000 },
+  { name: "with the Lease, before its first change", output: /^\+ .*apps\/one/m, millis: 0, isRepeated: true },
+  { name: "in its first wave of objects", output: /^wave \d/m, millis: 100 },
+  { name: "during the rollout", output: /^wave \d/m, millis: 1500, isRepeated: true },
+  { name: "as it removes services", output: /^- .*apps\/one/m, millis: 300, removes: true },
+];
 
 const replicasIn = (round: number) => 1 + (round % 3);
 
@@ -28,26 +43,24 @@ function withTwoMore(round: number): string {
 
 afterAll(async () => void (await succeed(["up"])));
 
-describe("up killed at random moments", () => {
-  test(`${kills} times by SIGKILL: the next up converges to the same objects, and leaves no orphans`, async () => {
+describe("the next up converges to the same objects, and leaves no orphans, after SIGKILL of an up", () => {
+  let clean: Readonly<Record<string, unknown>>;
+  beforeAll(async () => {
     await succeed(["up"]);
-    const clean = await managedState("dev");
+    clean = await managedState("dev");
     expect(Object.keys(clean).length).toBeGreaterThan(100);
-    // The kill can come at any moment of a whole `up`.
-    const { seconds } = await succeed(["up", "--config-file", withTwoMore(0)]);
+    await succeed(["up", "--config-file", withTwoMore(moments.length)]);
     await succeed(["up"]);
     expect(await managedState("dev")).toEqual(clean);
-    let killed = 0;
-    for (let round = 1; killed < kills; round++) {
-      expect(round, `${killed} of ${kills} kills`).toBeLessThanOrEqual(mostRounds);
-      const edited = withTwoMore(round);
-      const moment = Math.round(Math.random() * seconds * 1000);
-      const wasKilled = await killAtOutput(["up", "--config-file", edited], /^/, moment);
-      console.log(`round ${round}: ${wasKilled ? "killed" : "had ended"} after ${moment} ms`);
-      if (!wasKilled) continue;
-      killed++;
-      if (killed % 2 === 0) {
-        await succeed(["up", "--config-file", edited]);
+  });
+
+  for (const [round, { name, output, millis, removes = false, isRepeated = false }] of moments.entries())
+    test(name, async () => {
+      const add = ["up", "--config-file", withTwoMore(round)];
+      if (removes) await succeed(add);
+      expect(await killAtOutput(removes ? ["up"] : add, output, millis), "killed before its end").toBe(true);
+      if (isRepeated) {
+        await succeed(add);
         expect((await pods("one")).map(({ ready }) => ready)).toEqual(
           Array.from({ length: replicasIn(round) }, () => true),
         );
@@ -55,6 +68,5 @@ describe("up killed at random moments", () => {
       await succeed(["up"]);
       expect(await managedState("dev")).toEqual(clean);
       expect((await fetch(`${appUrl}/health`)).status).toBe(200);
-    }
-  }, 3_600_000);
+    });
 });

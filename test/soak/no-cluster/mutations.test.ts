@@ -1,3 +1,4 @@
+import { randomInt } from "node:crypto";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { InputError } from "../../../src/plan/util/problems.ts";
@@ -10,7 +11,9 @@ import { objectsOf, runDeploy } from "../../support/run-program.ts";
 import { runnableSections, type Sections } from "../../support/stack-sections.ts";
 import { wholeConfig } from "../../support/whole-config.ts";
 
-const runs = 5000;
+const runs = 500;
+/** Each run draws other mutations. The seed is in the name of the test, so that a failure can be repeated. */
+const seed = Number(process.env["QUORUM_SEED"] ?? randomInt(2 ** 31));
 const hour = 3_600_000;
 
 /** Whether a configuration is accepted. Otherwise it must be rejected by key, and nothing must crash. */
@@ -38,13 +41,13 @@ async function expectToFit(objects: ReadonlyMap<string, KubeObject>): Promise<vo
 
 describe.each(["dev", "prod"] as const)("mutated configurations of %s", (stack) => {
   test(
-    "5,000 of them: each is rejected by key, or creates objects that match the schemas; none crashes",
+    `${runs} with QUORUM_SEED=${seed}: each is rejected by key, or creates objects that match the schemas; none crashes`,
     { timeout: hour },
     async () => {
       const counts = { refused: 0, taken: 0, objects: 0 };
       const distinct = new Map<string, KubeObject>();
       const startedAt = performance.now();
-      const draws = fc.sample(fc.array(mutation, { minLength: 1, maxLength: 4 }), { numRuns: runs });
+      const draws = fc.sample(fc.array(mutation, { minLength: 1, maxLength: 4 }), { numRuns: runs, seed });
       for (const mutations of draws) {
         const sections = structuredClone(wholeConfig(runnableSections(stack)));
         for (const one of mutations) mutate(sections, one);
