@@ -4,7 +4,8 @@ import { type Command, commands } from "../src/cli/command-table.ts";
 export const maintainerCommands = {
   test: {
     group: "maintainers",
-    summary: "run the unit tests, or another suite; takes vitest's options, and soak also --restart or --list",
+    summary:
+      "run the unit tests, or another suite; takes vitest's options, and soak also groups, --since REV, --restart or --list",
     arguments: ["[unit|integration|cluster|e2e|all|soak]", "[FILE…]"],
     options: [],
     load: async () => (await import("./run-tests.ts")).main,

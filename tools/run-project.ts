@@ -74,6 +74,7 @@ export async function runProject(
   directory: string,
   extra: readonly string[],
   inBackground: boolean,
+  variables: Readonly<Record<string, string>> = {},
 ): Promise<Counts & { readonly taken: readonly Taken[]; readonly failures: readonly string[] }> {
   const reportFile = join(directory, `${project}.json`);
   const args = [
@@ -91,6 +92,7 @@ export async function runProject(
     const covered = extra.includes("--coverage");
     const env = {
       ...process.env,
+      ...variables,
       [wholeRun]: "1",
       // V8's coverage is less precise for code from the compile cache.
       ...(covered ? { NODE_DISABLE_COMPILE_CACHE: "1" } : {}),
@@ -120,7 +122,7 @@ export async function runProject(
     return { passed: 0, failed: 1, skipped: 0, taken: [], failures: [`  ${project}: ended without a report`] };
   }
   const isEmpty = extra.length > 0 && code === 0 && report.testResults.length === 0;
-  // Some soak files need what only some machines have; the suite lists them as skipped.
+  // The soak runner has a verdict of its own for skipped tests.
   const isSkipped = project === "soak" && code === 0 && report.success && report.numPendingTests > 0;
   const failed = isEmpty || isSkipped ? [] : failures(project, code, report);
   // A file whose tests are all skipped has the time at which vitest itself started.

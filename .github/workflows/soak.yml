@@ -1,4 +1,4 @@
-# The long tests: kills, layouts of several hosts, thousands of mutated configurations.
+# The long tests, with a job for each group of tools/soak/groups.ts.
 name: Soak
 
 on:
@@ -14,16 +14,34 @@ concurrency:
 
 jobs:
   soak:
-    name: Soak tests
+    name: ${{ matrix.group }}
+    strategy:
+      fail-fast: false
+      matrix:
+        group:
+          - analyzers
+          - no-cluster
+          - deployment
+          - install
+          - old-releases
+          - apps
+          - data
+          - monitoring
+          - mesh
+          - one-host
+          - several-hosts
+          - servers
     # They make hosts of their own, as root: a machine of the site's own where one is named.
     runs-on: ${{ vars.SOAK_RUNNER || 'ubuntu-24.04' }}
-    timeout-minutes: 350
+    timeout-minutes: 360
     permissions:
       contents: read
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+          # Tests check out earlier releases.
+          fetch-depth: 0
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 24.21.0
@@ -32,10 +50,37 @@ jobs:
         with:
           go-version: 1.26.x
           cache: false
-      # The checkers are built from their Go modules once for each content of their go.mod files.
-      - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
-        with:
-          path: ~/.cache/quorum
-          key: parts-${{ runner.os }}-${{ hashFiles('src/local/toolchain/*/**') }}
+      - name: Install micromamba
+        run: |
+          if ! command -v micromamba; then
+            conda create --yes --prefix "$RUNNER_TEMP/mamba" --override-channels --channel conda-forge micromamba
+            sudo ln --symbolic --force "$RUNNER_TEMP/mamba/bin/micromamba" /usr/local/bin/
+          fi
       - name: Soak tests
-        run: sudo --preserve-env=HOME env "PATH=$PATH" npm run test:soak
+        # This limit leaves time to keep the results.
+        timeout-minutes: 320
+        env:
+          GROUP: ${{ matrix.group }}
+        run: sudo --preserve-env=HOME env "PATH=$PATH" QUORUM_TEST_CHARTS=online npm run test:soak -- "$GROUP"
+      # The other files bring their own Pulumi CLI, so the released one is installed after them.
+      - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
+        if: ${{ !cancelled() && matrix.group == 'deployment' }}
+        with:
+          pulumi-version: 3.270.0
+      - name: Soak test of the released Pulumi CLI
+        if: ${{ !cancelled() && matrix.group == 'deployment' }}
+        timeout-minutes: 30
+        run: sudo --preserve-env=HOME env "PATH=$PATH" npm run test:soak -- deployment/pulumi-cli
+      - name: Copy the results
+        if: ${{ always() }}
+        run: sudo install --mode 644 .quorum/soak-results.json "$RUNNER_TEMP"
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        if: ${{ always() }}
+        with:
+          name: soak-${{ matrix.group }}-${{ github.run_attempt }}
+          path: ${{ runner.temp }}/soak-results.json
+      - name: Clean the runner for the next group
+        if: ${{ always() && vars.SOAK_RUNNER }}
+        run: |
+          sudo --preserve-env=HOME env "PATH=$PATH" npm run local -- reset
+          sudo chown --recursive "$(id -u):$(id -g)" .

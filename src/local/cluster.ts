@@ -130,7 +130,7 @@ async function waitForApi(stack: string, log: Log): Promise<void> {
 }
 
 /** Starts the local registry, and fills it. @returns the unavailable images */
-async function provideImages(images: readonly string[], network: HostNetwork, log: Log): Promise<string[]> {
+export async function provideImages(images: readonly string[], network: HostNetwork, log: Log): Promise<string[]> {
   await timed("packages", () => ensurePackages(log));
   const [program] = await Promise.all([
     registryProgram(log),

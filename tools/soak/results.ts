@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { z } from "zod";
 import { attempt } from "../../src/plan/util/index.ts";
 
@@ -9,6 +9,8 @@ const resultSchema = z.object({
   failures: z.array(z.string()).readonly(),
   seconds: z.number(),
   commit: z.string(),
+  /** Identifies the code that was tested, with its uncommitted changes. Earlier releases did not record it. */
+  fingerprint: z.string().optional(),
 });
 
 /** The latest run of one file. */
@@ -16,6 +18,11 @@ export type SoakResult = z.infer<typeof resultSchema>;
 
 /** By the path of the file. */
 export type SoakResults = Readonly<Record<string, SoakResult>>;
+
+/** The current fingerprint of each selected file, by its path. */
+type Fingerprints = Readonly<Record<string, string>>;
+
+type Verdict = "not run" | "outdated" | "FAILED" | "SKIPPED" | "passed";
 
 /** @throws if the file exists, but is damaged */
 export function readResults(path: string): SoakResults {
@@ -25,69 +32,41 @@ export function readResults(path: string): SoakResults {
   return results;
 }
 
-/** These files run whole control planes on hosts of their own. On two cores, stack dev beside them starves etcd. */
-export const withoutDev = new Set(
-  [
-    ...["certificates", "earlier-release", "host-life", "host-loss-replace-renew", "kills-of-host-steps", "layouts"],
-    ...["one-and-two-hosts-lost", "recover", "recover-one", "resize", "resize-etcd", "three-hosts", "upgrade", "year"],
-  ].map((name) => `test/soak/${name}.test.ts`),
-);
+function verdictOf(result: SoakResult | undefined, fingerprint: string | undefined): Verdict {
+  if (result === undefined) return "not run";
+  if (result.fingerprint !== fingerprint) return "outdated";
+  if (result.failed > 0) return "FAILED";
+  return result.skipped > 0 || result.passed === 0 ? "SKIPPED" : "passed";
+}
 
-/** The files that have not run, then those that have failed: a lasting failure must not delay the others. */
-export function remainingFiles(files: readonly string[], results: SoakResults): string[] {
-  return [
-    ...files.filter((file) => results[file] === undefined),
-    ...files.filter((file) => (results[file]?.failed ?? 0) > 0),
+const filesWith = (files: Fingerprints, results: SoakResults, ...verdicts: Verdict[]): string[] =>
+  verdicts.flatMap((verdict) => Object.keys(files).filter((file) => verdictOf(results[file], files[file]) === verdict));
+
+/** The files that have not passed with the current code. Failed ones come last: a lasting failure must not delay the others. */
+export function remainingFiles(files: Fingerprints, results: SoakResults): string[] {
+  return filesWith(files, results, "not run", "outdated", "SKIPPED", "FAILED");
+}
+
+function resultLine(file: string, fingerprint: string, result: SoakResult | undefined): string {
+  const run = result === undefined ? "" : `${result.seconds.toFixed(0).padStart(5)} s  ${result.commit}`;
+  return `${verdictOf(result, fingerprint).padEnd(8)} ${run.padEnd(17)}  ${file}`;
+}
+
+/** A line for each file, the failures and the totals. A skipped file counts as one failure. */
+export function soakReport(files: Fingerprints, results: SoakResults): string {
+  const current = filesWith(files, results, "passed", "FAILED", "SKIPPED").flatMap((file) => results[file] ?? []);
+  const sum = (key: "passed" | "skipped"): number => current.reduce((total, result) => total + result[key], 0);
+  const failures = [
+    ...current.flatMap((result) => result.failures),
+    ...filesWith(files, results, "SKIPPED").map(
+      (file) => `  ${file}: skipped tests, which is no pass; provide what they need`,
+    ),
   ];
-}
-
-export interface SoakRun {
-  readonly resultsPath: string;
-  /** Throws after Ctrl-C. */
-  readonly refuseIfInterrupted: () => void;
-  /** Called before the first file, as it also builds the tests' images, and whenever the cluster may have stopped since. */
-  readonly startCluster: () => Promise<void>;
-  readonly stopCluster: () => Promise<void>;
-  readonly runFile: (file: string) => Promise<SoakResult>;
-}
-
-/** Runs files one at a time, and saves each result at once. An interrupted file gets none. */
-export async function runFiles(files: readonly string[], run: SoakRun): Promise<void> {
-  const results = { ...readResults(run.resultsPath) };
-  let mayBeStopped = false;
-  for (const [index, file] of files.entries()) {
-    const usesDev = !withoutDev.has(file);
-    if (index === 0 || (usesDev && mayBeStopped)) await run.startCluster();
-    if (!usesDev) await run.stopCluster();
-    run.refuseIfInterrupted();
-    const result = await run.runFile(file);
-    run.refuseIfInterrupted();
-    results[file] = result;
-    writeFileSync(`${run.resultsPath}.new`, JSON.stringify(results, undefined, 2));
-    renameSync(`${run.resultsPath}.new`, run.resultsPath);
-    mayBeStopped = !usesDev || result.failed > 0;
-  }
-}
-
-function resultLine(file: string, result: SoakResult | undefined): string {
-  if (result === undefined) return `${"not run".padEnd(27)}${file}`;
-  const { passed, failed, skipped, seconds, commit } = result;
-  const state = failed > 0 ? "FAILED" : passed > 0 ? "passed" : "skipped";
-  const note = state !== "skipped" && skipped > 0 ? ` (${skipped} skipped)` : "";
-  return `${state.padEnd(7)} ${seconds.toFixed(0).padStart(5)} s  ${commit.padEnd(8)}  ${file}${note}`;
-}
-
-/** A line for each file, the failures and the totals. It is a success only if every file has run. */
-export function soakReport(files: readonly string[], results: SoakResults): { text: string; success: boolean } {
-  const known = files.flatMap((file) => results[file] ?? []);
-  const sum = (key: "passed" | "failed" | "skipped") => known.reduce((total, result) => total + result[key], 0);
-  const failures = known.flatMap((result) => result.failures);
-  const lines = [
-    ...files.map((file) => resultLine(file, results[file])),
+  return [
+    ...Object.entries(files).map(([file, fingerprint]) => resultLine(file, fingerprint, results[file])),
     ...(failures.length > 0 ? ["", "What failed:", ...failures] : []),
     "",
-    `${known.length} of ${files.length} files have run`,
-    `${sum("passed")} passed, ${sum("failed")} failed${sum("skipped") > 0 ? `, ${sum("skipped")} skipped` : ""}`,
-  ];
-  return { text: lines.join("\n"), success: remainingFiles(files, results).length === 0 && sum("passed") > 0 };
+    `${current.length} of ${Object.keys(files).length} files have run with this code`,
+    `${sum("passed")} passed, ${failures.length} failed${sum("skipped") > 0 ? `, ${sum("skipped")} skipped` : ""}`,
+  ].join("\n");
 }

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { ensureImages } from "../../../src/local/local-images.ts";
 import { OwnStack } from "../../e2e/support/own-stack.ts";
 import { eventually, kubectl, list, pods } from "../../e2e/support/quorum.ts";
+import { beginWait } from "../support/begin-wait.ts";
 
 /** Typical apps that follow none of the sample app's conventions. */
 const stack = new OwnStack("foreign");
@@ -59,7 +60,7 @@ beforeAll(async () => {
     services,
     jobs,
     monitoring: {
-      prometheus: { enabled: true, scrapeIntervalSeconds: 15, retentionDays: 1 },
+      prometheus: { enabled: true, scrapeIntervalSeconds: 15, retentionDays: 1, cpuMillis: 20 },
       alertmanager: { enabled: true, unattended: true },
       metricsServer: { enabled: false },
     },
@@ -76,6 +77,7 @@ test("each runs: a worker, a custom health path, a migration and a sidecar, API 
 });
 
 test(`after ${quietMinutes} minutes no alert fires for them, and none has restarted`, async () => {
+  beginWait();
   await sleep(quietMinutes * 60_000);
   const path = `/api/v1/namespaces/${stack.monitoring}/services/prometheus:9090/proxy/api/v1/alerts`;
   const { data } = JSON.parse(await kubectl(["get", "--raw", path])) as {

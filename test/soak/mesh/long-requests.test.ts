@@ -8,6 +8,7 @@ import { run } from "../../../src/system/run.ts";
 import { askShortly, type Edge, holdRequests, longServices, names } from "../support/long-requests.ts";
 import { OwnHosts } from "../../e2e/support/own-hosts.ts";
 import { eventually } from "../../e2e/support/quorum.ts";
+import { beginWait } from "../support/begin-wait.ts";
 import { noMonitoring, smallMesh } from "../support/small-sections.ts";
 
 /** How long each request is held open. */
@@ -105,11 +106,13 @@ test("a service finishes in-flight requests during its rollout, also in a mesh",
 });
 
 test("ten-minute requests complete through each edge, whether they start before or after its rollout", async () => {
+  let rollouts = places.size;
   const seen = [...places].map(async ([name, edge]) => {
     const before = holdRequests(edge, seconds);
     await sleep(10_000);
     const failed = await rollOut(name, edge);
     const after = holdRequests(edge, seconds);
+    if (--rollouts === 0) beginWait();
     return [name, { before: await before, failed, after: await after }] as const;
   });
   const expected = { before: whole, failed: [], after: whole };

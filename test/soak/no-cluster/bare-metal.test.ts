@@ -12,7 +12,7 @@ import { metallbChart } from "../../../src/plan/enums/index.ts";
 import { type LoneApiServer, startApiServer } from "../support/lone-api-server.ts";
 import { blocksIn } from "../../support/code-blocks.ts";
 
-/** A directory with the charts as `helm pull` names them. They are in no package registry, so the tests are skipped without it. */
+/** A directory with the charts as `helm pull` names them, or `online` for their repositories. No package registry has them. */
 const charts = process.env["QUORUM_TEST_CHARTS"];
 
 interface Example {
@@ -39,6 +39,7 @@ const stack = {
 
 /** Settings that replace the repositories of an example's charts. */
 function localCharts(example: Example): object {
+  if (charts === "online") return {};
   const file = (name: string, version: string) => join(charts ?? "", `${name}-${version}.tgz`);
   const entries = Object.entries(example["quorum:charts"] ?? {}).map(([name, { chart, version }]): [string, object] => [
     name,

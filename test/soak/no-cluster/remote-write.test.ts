@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { prometheusConfig } from "../../../src/plan/monitoring/scrape/prometheus.ts";
 import type { RemoteWrite } from "../../../src/plan/monitoring/scrape/remote-write.ts";
 import { eventually } from "../../e2e/support/quorum.ts";
+import { beginWait } from "../support/begin-wait.ts";
 import { PrometheusProcess } from "../../data/dashboards/prometheus-process.ts";
 
 /** Real servers on this machine: the stack's, with its in-cluster configuration, and two remote write stores. */
@@ -121,6 +122,7 @@ it(`stores that are down for ${awayMinutes} minutes miss nothing, even if one is
   );
   gate.state = "away";
   await store.end();
+  beginWait();
   await sleep(awayMinutes * 60_000);
   store.begin();
   gate.state = "busy";

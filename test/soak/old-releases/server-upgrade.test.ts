@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { existingHosts, stopHost } from "../../../src/local/hosts.ts";
-import { runsPackaged } from "../../../src/local/toolchain/index.ts";
 import { shellQuote } from "../../../src/plan/util/index.ts";
 import { packageRoot } from "../../../src/system/paths.ts";
 import { succeed } from "../../e2e/support/quorum.ts";
@@ -39,8 +38,7 @@ const smaller = {
   "monitoring/collector/gateway": { enabled: false },
 };
 
-// The stack file names the shipped Kubernetes, which conda-forge does not have: run it with QUORUM_COMPILE=1.
-describe.skipIf(runsPackaged())("servers that 7f5be20a has set up", () => {
+describe("servers that 7f5be20a has set up", () => {
   const [internet, stopped] = [new Internet(), existingHosts()];
   const [first, worker] = [new RentedServer(1), new RentedServer(2)];
   const servers = [first, worker];

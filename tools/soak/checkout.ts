@@ -1,0 +1,36 @@
+import { createHash } from "node:crypto";
+import { readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { run } from "../../src/system/run.ts";
+import { git } from "../package/version.ts";
+
+async function listPaths(root: string, command: string, ...args: string[]): Promise<string[]> {
+  return (await run("git", [command, "-z", ...args], { cwd: root })).split("\0").filter((path) => path !== "");
+}
+
+/** The paths in which the working tree differs from a commit. A renamed file counts with both names. */
+export async function changedPaths(root: string, revision: string): Promise<string[]> {
+  const commit = await git(root, "rev-parse", "--verify", "--end-of-options", `${revision}^{commit}`);
+  if (commit === undefined)
+    throw new Error(
+      `--since is "${revision}", but it must be a commit of this repository; use a branch, tag or hash, such as main or HEAD~3`,
+    );
+  return [
+    ...(await listPaths(root, "diff", "--name-only", "--no-renames", commit, "--")),
+    ...(await listPaths(root, "ls-files", "--others", "--exclude-standard")),
+  ];
+}
+
+/** The paths of the working tree that Git does not ignore. */
+export function checkoutPaths(root: string): Promise<string[]> {
+  return listPaths(root, "ls-files", "--cached", "--others", "--exclude-standard");
+}
+
+/** A hash of the names and contents of those files that exist. */
+export function hashFiles(root: string, paths: readonly string[]): string {
+  const hash = createHash("sha256");
+  for (const path of paths.toSorted())
+    if (statSync(join(root, path), { throwIfNoEntry: false })?.isFile() === true)
+      hash.update(`\0${path}\0`).update(readFileSync(join(root, path)));
+  return hash.digest("hex").slice(0, 16);
+}
