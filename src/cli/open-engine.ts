@@ -127,8 +127,8 @@ export async function openEngine(
       else if (options.engine === "direct" && options.targets === undefined) await unmark();
       return result;
     },
-    down: async () => {
-      await engine.down();
+    down: async (guard) => {
+      await engine.down(guard);
       if (choice.engine === "cli" || options.engine === "direct") await unmark().catch(ignoreOutage);
     },
   };

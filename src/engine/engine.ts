@@ -1,3 +1,4 @@
+import type { Kubectl } from "./kubernetes/kubectl.ts";
 import type { Session } from "./session/session.ts";
 
 /** Stack outputs that are safe to show to users. */
@@ -23,8 +24,11 @@ export interface Engine {
    */
   preview(json: boolean, expectsNoChange?: boolean): Promise<object | undefined>;
   /** Deletes the stack's objects, except for protected and retained ones. */
-  down(): Promise<void>;
+  down(guard?: RemovalGuard): Promise<void>;
 }
+
+/** Throws to stop a `down` before it deletes anything. It gets a client if the deletion needs the cluster, which must then answer. */
+export type RemovalGuard = (kubectl: Kubectl | undefined) => Promise<void>;
 
 /** What an `up` deploys. */
 export interface Rollout {

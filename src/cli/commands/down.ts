@@ -1,7 +1,4 @@
-import { refuseUnfinishedRestores } from "../../engine/inventory/data-guards.ts";
-import { readStoppedWorkloads } from "../backup/unfinished-restore.ts";
-import { refuseDelivered } from "../gitops/refuse-delivered.ts";
-import { readForGuard } from "../open-cluster.ts";
+import { guardRemoval } from "../guard-removal.ts";
 import { openEngine } from "../open-engine.ts";
 import { dataLossPrompt } from "../options/data-loss-prompt.ts";
 import { chooseCluster } from "../options/choose-cluster.ts";
@@ -22,29 +19,17 @@ export async function down(argv: string[]): Promise<number> {
     chooseCluster,
     guardEphemeral,
     printEngine,
-    refuseHandedOver,
-    refuseDuringRestore,
     destroy,
     removeReleases,
   ]);
   return 0;
 }
 
-function refuseHandedOver({ stack }: Run): Promise<void> {
-  const handBack = `npx quorum handover quorum --stack ${stack.name}`;
-  return refuseDelivered(stack, () => `return it first with ${handBack}, then run down again`);
-}
-
-/** The workload is the record of a restore: without it, the next `up` would start on a retained claim that is incomplete. */
-async function refuseDuringRestore({ stack }: Run): Promise<void> {
-  const stopped = await readForGuard(stack, (kubectl, config) => readStoppedWorkloads(kubectl, config, stack.name));
-  refuseUnfinishedRestores(stopped ?? []);
-}
-
 async function destroy(run: Run): Promise<void> {
+  const guard = await guardRemoval(run.stack);
   const engine = await openEngine(
     { ...run, stack: withoutClusterSecrets(run.stack) },
     dataLossPrompt("down", run.options, run.log),
   );
-  await engine.down();
+  await engine.down(guard);
 }

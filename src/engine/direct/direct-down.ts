@@ -14,9 +14,10 @@ import { describe, identityOf, keyOf, type ObjectIdentity } from "../runtime/obj
 import { claimOf, type Evaluation, evaluate, openCluster, type Session } from "../session/session.ts";
 import { isControlPlaneStep } from "../hosts/host-step.ts";
 import { deleteKeptLines } from "../inventory/delete-kept.ts";
+import type { RemovalGuard } from "../engine.ts";
 
 /** Deletes every object of the stack, except for protected and retained ones, which are listed. Hosts keep their control plane. */
-export async function down(session: Session): Promise<void> {
+export async function down(session: Session, guard?: RemovalGuard): Promise<void> {
   const { workspace, config, log } = session;
   using _lock = takeLock(workspace, config.stack);
   const evaluation = await evaluate(session, "down");
@@ -26,6 +27,7 @@ export async function down(session: Session): Promise<void> {
   }
   const kubectl = await openCluster(session, evaluation.cluster);
   await session.checkEngine?.(kubectl);
+  await guard?.(kubectl);
   const home = await findHome(kubectl, claimOf(session), evaluation.objects);
   const { removals, hasInventory } = await findRemovals(kubectl, home, evaluation);
   if (removals.length === 0 && !hasInventory) {

@@ -8,7 +8,7 @@ import { ExitError } from "../../system/errors.ts";
 import { writePrivate } from "../../system/files.ts";
 import { lastLines } from "../../system/process.ts";
 import { withoutTasks } from "../../system/progress.ts";
-import type { Outputs, UpOptions } from "../engine.ts";
+import type { Outputs, RemovalGuard, UpOptions } from "../engine.ts";
 import { withoutTag } from "../images/image-job.ts";
 import { findLosses, lossesOfRemoval } from "../inventory/data-loss.ts";
 import { keepClaims } from "../inventory/keep-claims.ts";
@@ -51,7 +51,7 @@ export interface Pulumi {
   preview(json: boolean, targets?: readonly Target[], expectsNoChange?: boolean): Promise<void>;
   outputs(showsSecrets: boolean): Promise<Readonly<Record<string, unknown>>>;
   /** Deletes everything that is not protected. */
-  down(): Promise<void>;
+  down(guard?: RemovalGuard): Promise<void>;
   /**
    * Makes the next `up` rerun the named control plane steps, which the state records as done.
    *
@@ -88,8 +88,8 @@ export async function openPulumi(options: PulumiSettings): Promise<Pulumi> {
         close();
       }
     },
-    down: async () => {
-      const lines = await prepareDestroy(onStack, settings);
+    down: async (guard) => {
+      const lines = await prepareDestroy(onStack, settings, guard);
       await show(onStack, ["destroy", "--yes", "--skip-preview", "--exclude-protected"]);
       for (const line of lines) settings.log(line);
     },
@@ -256,7 +256,7 @@ const withAccess = (exported: string, { writtenAccess }: PulumiSettings): object
   writtenAccess && withClusterAccess(exported, writtenAccess);
 
 /** @returns the lines that say how to delete what is kept */
-async function prepareDestroy(onStack: OnStack, settings: PulumiSettings): Promise<string[]> {
+async function prepareDestroy(onStack: OnStack, settings: PulumiSettings, guard?: RemovalGuard): Promise<string[]> {
   const { writtenAccess } = settings;
   const exported = await exportState(onStack, "--show-secrets");
   const state = readPulumiState(exported);
@@ -264,6 +264,10 @@ async function prepareDestroy(onStack: OnStack, settings: PulumiSettings): Promi
   const isSame = writtenAccess === undefined || writtenAccess.isRecorded || writtenAccess.context === state.context;
   const access = isSame ? accessOf(state, settings) : { kubeconfig: state.kubeconfig, context: state.context };
   const removed = stateEntries(exported).filter(({ keep }) => keep === undefined);
+  // With this variable, the provider forgets the objects of a cluster that is gone.
+  const mayBeGone =
+    access === undefined || removed.length === 0 || process.env["PULUMI_K8S_DELETE_UNREACHABLE"] === "true";
+  await guard?.(mayBeGone ? undefined : await openCluster(await settings.session(), access));
   await confirmLosses("down", settings, lossesOfDown(parseState(exported).resources), async () =>
     access === undefined || removed.length === 0
       ? []
