@@ -1,7 +1,7 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    directories: [/, /app, /tools/bench, /src/dashboards-ui]
+    directories: [/, /app, /tools/bench, /tools/lint, /src/dashboards-ui]
     schedule: { interval: weekly }
     groups:
       pulumi: { patterns: ["@pulumi/*"] }

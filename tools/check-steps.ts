@@ -1,4 +1,4 @@
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { packageRoot } from "../src/system/paths.ts";
 import { ensureParts, type ToolchainPartName } from "../src/local/toolchain/index.ts";
 import { runProcess } from "../src/system/process.ts";
@@ -18,6 +18,7 @@ export interface CheckRun {
   readonly args: readonly string[];
   /** Working directory. @default the checkout */
   readonly cwd?: string;
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 const node = (...args: string[]): CheckRun => ({ program: process.execPath, args });
@@ -25,11 +26,19 @@ const module = (path: string, ...args: string[]) => node(join(packageRoot, "node
 const quorum = (...args: string[]) => node(join(packageRoot, "src/cli/main.ts"), ...args);
 const vitest = (...args: string[]) =>
   module("vitest/vitest.mjs", "run", "--project", "unit", "--project", "integration", ...args);
+const linters = join(packageRoot, "tools/lint/node_modules");
+/** TypeScript 7. The checkout's own is 6, whose API Pulumi and the package's build call. */
+const tsc = (cwd: string): CheckRun => ({ ...node(join(linters, "typescript/bin/tsc"), "--noEmit"), cwd });
+const oxlint = (...args: string[]): CheckRun => ({
+  ...node(join(linters, "oxlint/bin/oxlint"), "--format=unix", ...args),
+  // It starts tsgolint for the rules that need types.
+  env: { PATH: `${join(linters, ".bin")}${delimiter}${process.env["PATH"] ?? ""}` },
+});
 const stacks = ["dev", "prod"];
 const dashboards = join(packageRoot, "src/dashboards-ui");
 
-/** Directories with a lock file: the program, the sample app, the benchmarks' dependencies, and the dashboards page. */
-export const lockedDirectories = [".", "app", "tools/bench", "src/dashboards-ui"];
+/** Directories with a lock file: the program, the sample app, the benchmarks' dependencies, the linters, and the dashboards page. */
+export const lockedDirectories = [".", "app", "tools/bench", "tools/lint", "src/dashboards-ui"];
 
 /**
  * Requests the registry's security advisories for a directory's lock file. Exits with 1 if there is one, or if the
@@ -49,8 +58,8 @@ export const checkSteps: readonly CheckStep[] = [
   },
   {
     name: "lint",
-    what: "lint rules, and shell scripts with shellcheck",
-    runs: () => [module("eslint/bin/eslint.js", "."), vitest("test/tools/shell-scripts.integration.test.ts")],
+    what: "lint rules of the source and the tests, with oxlint",
+    runs: () => [oxlint("--ignore-pattern=src/dashboards-ui", ".")],
   },
   {
     name: "wording",
@@ -60,8 +69,7 @@ export const checkSteps: readonly CheckStep[] = [
   {
     name: "types",
     what: "the types of the program and of the sample app",
-    runs: () =>
-      [packageRoot, join(packageRoot, "app")].map((cwd) => ({ ...module("typescript/bin/tsc", "--noEmit"), cwd })),
+    runs: () => [packageRoot, join(packageRoot, "app")].map(tsc),
   },
   {
     name: "structure",
@@ -75,8 +83,8 @@ export const checkSteps: readonly CheckStep[] = [
     what: "types and lint rules of the pages, which have separate packages",
     runs: () => [
       { program: "npm", args: ["ci", "--ignore-scripts", "--no-audit", "--no-fund"], cwd: dashboards },
-      { ...module("typescript/bin/tsc", "--noEmit"), cwd: dashboards },
-      module("eslint/bin/eslint.js", "src/dashboards-ui"),
+      tsc(dashboards),
+      oxlint("src/dashboards-ui"),
     ],
   },
   {
@@ -136,8 +144,8 @@ export const checkSteps: readonly CheckStep[] = [
 export async function runStep({ parts = [], runs }: CheckStep): Promise<number> {
   await ensureParts(parts, (line) => console.error(line));
   let worst = 0;
-  for (const { program, args, cwd = packageRoot } of runs()) {
-    const { code } = await runProcess(program, args, { cwd, inherit: true });
+  for (const { program, args, cwd = packageRoot, env = {} } of runs()) {
+    const { code } = await runProcess(program, args, { cwd, env, inherit: true });
     worst = Math.max(worst, code);
   }
   return worst;

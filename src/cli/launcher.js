@@ -24,7 +24,7 @@ export function install(directory) {
   const installed = join(folder, "node_modules", ".package-lock.json");
   if (!existsSync(stamp) && existsSync(installed) && statSync(installed).mtimeMs > statSync(lockFile).mtimeMs)
     return writeFileSync(stamp, lock);
-  console.error(`installing the dependencies of ${folder === root ? "quorum" : "the sample app"} (npm ci)`);
+  console.error(`installing the dependencies of ${folder === root ? "quorum" : `${directory}/`} (npm ci)`);
   const npm = spawnSync("npm", ["ci", "--include=dev", "--no-audit", "--no-fund", "--loglevel=error"], {
     cwd: folder,
     stdio: ["ignore", 2, 2],

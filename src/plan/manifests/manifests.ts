@@ -1,4 +1,4 @@
-// eslint-disable-next-line no-restricted-syntax -- its errors are worded below, and quote nothing
+// eslint-disable-next-line quorum/no-quoting-parser -- its errors are worded below, and quote nothing
 import { LineCounter, parseAllDocuments } from "yaml";
 import { withoutServerFields } from "./exported.ts";
 import { movedFromDefault } from "./manifest-namespaces.ts";
