@@ -33,7 +33,7 @@ export function usedPaths(root: string, files: readonly string[]): string[] {
       if (!path.endsWith(".test.ts")) used.add(path);
     // It reads or starts files beside itself, whose names it may compute.
     if (text.includes("import.meta.dirname") && !dirname(file).endsWith("/support")) used.add(`${dirname(file)}/`);
-    for (const [, name = ""] of text.matchAll(/import\.meta\.dirname, "(\w[\w./-]*)"/g))
+    for (const [, name = ""] of text.matchAll(/import\.meta\.dirname, "([\w./-]*\w)"/g))
       used.add(join(dirname(file), name));
   }
   return [...used];

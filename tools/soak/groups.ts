@@ -11,7 +11,7 @@ export interface Needs {
   readonly images?: readonly string[];
   /** A sample stack, all of whose third-party images are needed. */
   readonly imagesOf?: "dev" | "mesh" | "prod";
-  readonly tools?: readonly ("chromium" | "envoy" | "postgres image" | "schemas" | "test tools")[];
+  readonly tools?: readonly ("chromium" | "envoy" | "helm" | "postgres image" | "schemas" | "test tools")[];
 }
 
 /** A directory of test/soak. Its files are named without `.test.ts`. */
@@ -63,8 +63,8 @@ const table = {
   analyzers: {
     fixture: "none",
     needs: {
-      programs: ["istioctl", "helm", "cyclonus", "kube-score", "kubeconform"],
-      tools: ["envoy", "schemas"],
+      programs: ["istioctl", "cyclonus", "kube-score", "kubeconform"],
+      tools: ["helm", "envoy", "schemas"],
     },
     paths: [
       ...mesh,
@@ -75,7 +75,7 @@ const table = {
   },
   "no-cluster": {
     fixture: "none",
-    needs: { programs: ["etcd", "prometheus", "helm", "kubeconform"], tools: ["schemas", "test tools"] },
+    needs: { programs: ["etcd", "prometheus", "kubeconform"], tools: ["helm", "schemas", "test tools"] },
     buildsAhead: { programs: ["traefik", "alertmanager", "pulumi"] },
     overlap: { file: "remote-write" },
     // Beside a busy file, etcd can lose its leader, and Prometheus can miss scrapes.
@@ -89,7 +89,7 @@ const table = {
   },
   deployment: {
     fixture: "dev",
-    needs: { programs: ["helm"], images: ["restic"], tools: ["postgres image"] },
+    needs: { images: ["restic"], tools: ["helm", "postgres image"] },
     buildsAhead: { programs: [...pulumi, "kustomize-controller", "versitygw"], images: istioImages },
     paths: [
       ...under(
@@ -102,7 +102,7 @@ const table = {
   },
   install: {
     fixture: "dev",
-    needs: { programs: ["helm"], images: ["restic"] },
+    needs: { images: ["restic"], tools: ["helm"] },
     buildsAhead: { programs: pulumi, images: ["registry", "traefik"] },
     paths: [
       ...under(
@@ -126,7 +126,7 @@ const table = {
   "old-releases": {
     fixture: "dev",
     except: { "earlier-release": "registry" },
-    needs: { programs: ["helm"], images: ["restic"] },
+    needs: { images: ["restic"], tools: ["helm"] },
     buildsAhead: { programs: [...previousRelease, "pebble", "versitygw"], images: ["flannel"], imagesOf: "prod" },
     paths: [
       ...under("components", "compat/ programs/etcd-care/ programs/hosts/"),
@@ -136,7 +136,7 @@ const table = {
   },
   apps: {
     fixture: "dev",
-    needs: { programs: ["helm"], images: ["restic"], tools: ["postgres image"] },
+    needs: { images: ["restic"], tools: ["helm", "postgres image"] },
     buildsAhead: { programs: ["kube-score"] },
     // These files request little CPU, and none of their services has the name of one whose alerts foreign-apps reads.
     overlap: {
@@ -176,7 +176,7 @@ const table = {
   },
   monitoring: {
     fixture: "dev",
-    needs: { programs: ["helm"], tools: ["chromium"] },
+    needs: { tools: ["helm", "chromium"] },
     buildsAhead: {
       programs: ["prometheus-operator"],
       images: ["oauth2-proxy", "postgres-exporter", "redis-exporter", "traefik"],
@@ -193,7 +193,7 @@ const table = {
   mesh: {
     fixture: "registry",
     except: { ingress: "dev" },
-    needs: { programs: ["helm"] },
+    needs: { tools: ["helm"] },
     buildsAhead: { programs: ["cert-manager", "pebble"], images: [...istioImages, "traefik"], imagesOf: "mesh" },
     overlap: { file: "long-requests" },
     paths: [...mesh, ...ingress, ...networkPolicies, ...under("src/local/toolchain", "cert-manager/ traefik/")],
@@ -217,7 +217,7 @@ const table = {
   },
   servers: {
     fixture: "registry",
-    needs: { programs: ["helm"], images: ["restic"] },
+    needs: { images: ["restic"], tools: ["helm"] },
     buildsAhead: { programs: [...pulumi, "pebble", "versitygw"], images: ["flannel", "registry"], imagesOf: "prod" },
     paths: [
       ...controlPlane,

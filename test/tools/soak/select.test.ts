@@ -16,7 +16,7 @@ const commit = "git add --all && git -c user.name=a -c user.email=a@example.com 
 const checkout = (): string =>
   temporaryWorkspace({
     [backup]: 'import "../support/shop.ts"; import "../../../src/system/run.ts"; read("docs/backups.md");',
-    [ingress]: 'import "../../support/engine/cli.ts";',
+    [ingress]: 'start(join(import.meta.dirname, "../../support/engine", name));',
     [certificates]: "",
     "test/soak/support/shop.ts": 'import "../../support/engine/cli.ts"; build("test/fixtures/shop");',
     "test/support/engine/cli.ts": "start(join(import.meta.dirname, name));",
