@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join, relative } from "node:path";
 import { readTextFile } from "../../config/text-file.ts";
@@ -19,6 +18,7 @@ import { list, parseYaml, valueAt } from "../../plan/util/index.ts";
 import { thisMachine, unsupportedReasons } from "../../system/machine-facts.ts";
 import { installedPackage, nearestWith } from "../../system/package-manager.ts";
 import { packageRoot } from "../../system/paths.ts";
+import { runProcess } from "../../system/process.ts";
 import { flagsOf } from "../ci/run-quorum.ts";
 import { writeProject } from "../init/project-files.ts";
 import { checkServerOptions } from "../init/read-servers.ts";
@@ -61,8 +61,12 @@ export async function init(argv: string[]): Promise<number> {
     const flags = await flagsOfNew(project, [from].flat(), options);
     // A process of its own, as this one has found its project before the project existed.
     const command = [join(packageRoot, "src/cli/launch.js"), "new", stack, ...flags];
-    const { status } = spawnSync(process.execPath, command, { cwd: project, stdio: "inherit" });
-    if (status !== 0) return status ?? 1;
+    const { code } = await runProcess(process.execPath, command, {
+      cwd: project,
+      inherit: true,
+      evenIfInterrupted: true,
+    });
+    if (code !== 0) return code;
     const file = join(project, `Pulumi.${stack}.yaml`);
     const images = valueAt(parseYaml(readTextFile(file), file), ["config", "quorum:images"]);
     for (const line of installWarnings(project, images)) printLine(line);
