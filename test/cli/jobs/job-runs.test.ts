@@ -1,6 +1,6 @@
 import { setImmediate as turn } from "node:timers/promises";
 import fc from "fast-check";
-import { describe, expect, test, vi } from "vitest";
+import { afterAll, describe, expect, test, vi } from "vitest";
 import { longestRunSeconds } from "../../../src/cli/jobs/follow-run.ts";
 import { runJob } from "../../../src/cli/jobs/job-runs.ts";
 import type { JobRun } from "../../../src/cli/jobs/live-runs.ts";
@@ -15,6 +15,9 @@ import { object } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
 import { JobCluster } from "./job-cluster.ts";
 
+// Modules cached by an earlier test file would keep the real pause, and later files must not get this one.
+vi.hoisted(() => vi.resetModules());
+afterAll(() => void vi.resetModules());
 vi.mock("../../../src/system/process.ts", async (original) => ({ ...(await original<object>()), pause: () => turn() }));
 
 const now = new Date("2026-11-23T00:20:30Z");
