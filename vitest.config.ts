@@ -47,6 +47,7 @@ const integrationTests = ["test/**/*.integration.test.ts", "app/test/**/*.integr
 
 const withoutCluster = {
   env: { QUORUM_NOTHING_BUILT: "1" },
+  globalSetup: ["test/support/commands/setup.ts"],
   setupFiles: ["test/support/seed.ts", "test/support/describe-processes.ts"],
   // A worker reuses its loaded modules for all of its files, which saves a quarter of the CPU time.
   isolate: false,
@@ -83,8 +84,8 @@ export default defineConfig({
           name: "unit",
           include: ["test/**/*.test.ts", "app/test/**/*.test.ts"],
           exclude: ["test/e2e/**", "test/soak/**", ...integrationTests],
-          globalSetup: ["test/support/hide-programs.ts"],
           ...withoutCluster,
+          globalSetup: [...withoutCluster.globalSetup, "test/support/hide-programs.ts"],
         },
       },
       // Tests that need root, a built or installed program, or many processes, but no cluster.

@@ -8,6 +8,7 @@ import { runProcess } from "../../src/system/process.ts";
 import { runGit } from "../../src/system/run.ts";
 import { fakeKubectl } from "../support/served-programs.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
+import { runCommand } from "../support/commands/run-command.ts";
 
 const project = "name: quorum\nruntime: nodejs\nmain: index.ts\n";
 
@@ -23,9 +24,8 @@ function writeStack(root: string, controlPlane: object): void {
 }
 
 async function run(root: string, line: string) {
-  const args = [join(root, "src/cli/main.ts"), ...line.split(" "), "--context=test", "--engine=direct"];
-  const env = { NODE_COMPILE_CACHE: join(root, "../compiled") };
-  const { code, stdout, stderr } = await runProcess(process.execPath, args, { cwd: root, env });
+  const args = [...line.split(" "), "--context=test", "--engine=direct"];
+  const { code, stdout, stderr } = await runCommand(args, { root });
   return { code, text: stdout + stderr, project: readFileSync(join(root, "Pulumi.yaml"), "utf8") };
 }
 

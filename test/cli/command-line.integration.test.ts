@@ -3,14 +3,12 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { temporaryDirectory } from "../support/temporary-files.ts";
 import { packageRoot } from "../../src/system/paths.ts";
+import { runCommand } from "../support/commands/run-command.ts";
 
 describe("the command line", () => {
   const cli = join(packageRoot, "src/cli/main.ts");
   const runWith = (env: Readonly<Record<string, string>>, ...args: string[]) =>
-    spawnSync(process.execPath, [cli, ...args], {
-      encoding: "utf8",
-      env: { ...process.env, QUORUM_DEBUG: "", ...env },
-    });
+    runCommand(args, { env: { QUORUM_DEBUG: "", ...env } });
   const run = (...args: string[]) => runWith({}, ...args);
 
   test.each([
@@ -19,8 +17,8 @@ describe("the command line", () => {
     [["--version"], /^\d+\.\d+\.\d+\n$/],
     [["up", "-h"], /^deploy a stack\n\n {2}npx quorum up \[OPTIONS\]\n\n {2}-s, --stack NAME /],
     [["backup", "restore", "--help"], /--overwrite /],
-  ])("%j prints help and exits with 0", (args, text) => {
-    expect(run(...args)).toMatchObject({ status: 0, stderr: "", stdout: expect.stringMatching(text) });
+  ])("%j prints help and exits with 0", async (args, text) => {
+    expect(await run(...args)).toMatchObject({ code: 0, stderr: "", stdout: expect.stringMatching(text) });
   });
 
   test("a closed output pipe is not a failure", () => {
@@ -34,13 +32,15 @@ describe("the command line", () => {
     expect([status, stderr]).toEqual([0, ""]);
   });
 
-  test("paths are relative to the user's directory, and ~ expands to the home directory", () => {
+  test("paths are relative to the user's directory, and ~ expands to the home directory", async () => {
     const home = temporaryDirectory();
     const env = { HOME: home, QUORUM_CALLED_FROM: join(home, "here") };
     const missing = (file: string) =>
       `quorum: --config-file is ${file}, but that file does not exist; set it to the stack file\n`;
-    expect(runWith(env, "plan", "--config-file", "none.yaml").stderr).toBe(missing(join(home, "here/none.yaml")));
-    expect(runWith(env, "plan", "--config-file=~/none.yaml").stderr).toBe(missing(join(home, "none.yaml")));
+    expect((await runWith(env, "plan", "--config-file", "none.yaml")).stderr).toBe(
+      missing(join(home, "here/none.yaml")),
+    );
+    expect((await runWith(env, "plan", "--config-file=~/none.yaml")).stderr).toBe(missing(join(home, "none.yaml")));
   });
 
   test.each([
@@ -79,11 +79,11 @@ describe("the command line", () => {
       1,
       /^quorum: "explode" is not a subcommand of control-plane; use resize, restart, endpoint, renew, replace, recover or upgrade\n$/,
     ],
-  ])("%j fails with one message", (args, code, message) => {
-    const ended = run(...args);
+  ])("%j fails with one message", async (args, code, message) => {
+    const ended = await run(...args);
     expect(ended.stderr).toMatch(message);
     expect(ended.stderr).not.toMatch(/^\s+at /m);
     expect(ended.stdout).toMatch(/^(stack dev.*\n)?$/);
-    expect(ended.status).toBe(code);
+    expect(ended.code).toBe(code);
   });
 });

@@ -2,10 +2,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
-import { packageRoot } from "../../src/system/paths.ts";
-import { runProcess } from "../../src/system/process.ts";
 import { fakeProgram } from "../support/fake-program.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
+import { runCommand } from "../support/commands/run-command.ts";
 
 const [recorded, other] = ["11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"];
 const withId = `format: 2\nid: ${recorded}\n`;
@@ -38,9 +37,7 @@ esac`,
     const words = [...line.split(" "), "--stack", "shop", "--config-file", at("stack.yaml")];
     // Without quorum's own kubectl.
     const env = { XDG_CACHE_HOME: directory };
-    const { stdout, stderr } = await runProcess(process.execPath, [join(packageRoot, "src/cli/main.ts"), ...words], {
-      env,
-    });
+    const { stdout, stderr } = await runCommand(words, { env });
     return `${stdout}${stderr}`;
   };
   return { run, read: (name: string) => readFileSync(at(name), "utf8") };

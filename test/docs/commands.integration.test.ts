@@ -2,9 +2,9 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { runProcess } from "../../src/system/process.ts";
 import { shownCommands } from "./commands.ts";
 import { packageRoot } from "../../src/system/paths.ts";
+import { runCommand } from "../support/commands/run-command.ts";
 
 const shown = shownCommands(packageRoot);
 
@@ -25,9 +25,7 @@ describe("commands that need no cluster run as documented", () => {
 
   it.each(cheap)("runs %s", async (line) => {
     rmSync(join(directory, "out"), { recursive: true, force: true });
-    const ended = await runProcess(process.execPath, [join(packageRoot, "src/cli/main.ts"), ...words(line)], {
-      cwd: packageRoot,
-    });
+    const ended = await runCommand(words(line));
     expect(ended.stderr + ended.stdout).not.toMatch(/^quorum: /m);
     expect(ended.code).toBe(0);
     if (/--(out|bundle) /.test(line)) expect(readdirSync(join(directory, "out")).length).toBeGreaterThan(3);

@@ -4,7 +4,10 @@ import { join } from "node:path";
 import { afterAll, beforeAll } from "vitest";
 import { stringify } from "yaml";
 import { packageRoot } from "../../src/system/paths.ts";
-import { runProcess } from "../../src/system/process.ts";
+import { type ProcessResult, runProcess } from "../../src/system/process.ts";
+import { ensureInstalled } from "./commands/compile.ts";
+import { installedRoot } from "./commands/modules.ts";
+import { runCommand } from "./commands/run-command.ts";
 import { temporaryWorkspace } from "./temporary-files.ts";
 
 type Sections = Readonly<Record<string, unknown>>;
@@ -21,12 +24,22 @@ export type RunInClone = (
   line: string,
   files: Readonly<Record<string, string | Sections>>,
   env?: Readonly<Record<string, string>>,
-  /** Runs instead of the command line. */
+  /** Runs instead of the command line, in a process of its own. */
   script?: string,
 ) => Promise<CommandRun>;
 
-/** For the tests of a file: a copy of quorum without a Pulumi.yaml, whose commands therefore work on the project of their directory. */
+/** Runs commands in the test's process. Programs and scripts get quorum's modules from the global `requireQuorum`. */
 export function installedCopy(): RunInClone {
+  return inClones(installedRoot, async (args, options, script) => {
+    if (script === undefined) return runCommand(args, { ...options, root: installedRoot });
+    await ensureInstalled();
+    const preload = join(import.meta.dirname, "commands/own-process.ts");
+    return runProcess(process.execPath, ["--import", preload, script, ...args], options);
+  });
+}
+
+/** Runs each command in a new process, which takes seconds, from a copy of the sources: for tests in which Node or Pulumi must load them. */
+export function sourceCopy(): RunInClone {
   const installed = mkdtempSync(join(tmpdir(), "quorum-installed-"));
   beforeAll(() => {
     const filter = (path: string) => !path.includes("dashboards-ui");
@@ -37,21 +50,31 @@ export function installedCopy(): RunInClone {
     writeFileSync(join(installed, "src/cli/launch.js"), 'await import("./main.ts");\n');
   });
   afterAll(() => rmSync(installed, { recursive: true }));
+  return inClones(installed, (args, options, script = join(installed, "src/cli/launch.js")) =>
+    runProcess(process.execPath, [script, ...args], options),
+  );
+}
+
+function inClones(
+  installed: string,
+  run: (
+    args: string[],
+    options: { cwd: string; env: Record<string, string> },
+    script?: string,
+  ) => Promise<ProcessResult>,
+): RunInClone {
   const project = `name: shop\nruntime: nodejs\nmain: ${join(installed, "index.ts")}\nconfig: { quorum:owner: shop-1 }\n`;
   const textOf = (sections: Sections) =>
     stringify({ config: Object.fromEntries(Object.entries(sections).map(([key, value]) => [`quorum:${key}`, value])) });
-  return async (line, files, env = {}, script = join(installed, "src/cli/launch.js")) => {
+  return async (line, files, env = {}, script) => {
     const texts = Object.entries(files).map(([name, file]) => [name, typeof file === "string" ? file : textOf(file)]);
     const { root } = temporaryWorkspace({ "Pulumi.yaml": project, ...(Object.fromEntries(texts) as object) });
     for (const name of Object.keys(files)) if (name.startsWith(".quorum/")) chmodSync(join(root, name), 0o600);
     const noLogin = { PULUMI_HOME: join(root, ".pulumi"), PULUMI_BACKEND_URL: "", PULUMI_ACCESS_TOKEN: "" };
     // Nothing listens there, so no public registry or chart site is asked.
     const offline = { HTTPS_PROXY: "http://127.0.0.1:1", NO_PROXY: "", no_proxy: "" };
-    const args = [script, ...line.split(" ")];
-    const { code, stdout, stderr } = await runProcess(process.execPath, args, {
-      cwd: root,
-      env: { ...noLogin, ...offline, CI: "true", NODE_COMPILE_CACHE: join(installed, "compiled"), ...env },
-    });
+    const variables = { ...noLogin, ...offline, CI: "true", NODE_COMPILE_CACHE: join(installed, "compiled"), ...env };
+    const { code, stdout, stderr } = await run(line.split(" "), { cwd: root, env: variables }, script);
     return { code, text: stdout + stderr, root };
   };
 }

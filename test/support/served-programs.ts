@@ -1,21 +1,16 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { onTestFinished } from "vitest";
+import { type ServedProgram, servedPrograms } from "./commands/children.ts";
 import { fakeProgram } from "./fake-program.ts";
 import { type Response, StoredCluster } from "./stored-cluster.ts";
 import { temporaryDirectory } from "./temporary-files.ts";
 
 /**
- * Replaces a program with a function of the test, until that ends. Its client is a shell, as starting Node for each call would take most of
- * a command's time.
- *
- * @param readsInput a pattern of the shell for the arguments with which the program reads its input
+ * Replaces a program with a function of the test, until that ends. A command in the test's process calls the function directly. Other
+ * callers get a shell script, as starting Node for each call would take most of their time.
  */
-async function serveProgram(
-  name: string,
-  readsInput: string,
-  respond: (args: readonly string[], input: string) => Response,
-): Promise<void> {
+async function serveProgram(name: string, readsInput: string, respond: ServedProgram["respond"]): Promise<void> {
   const server = createServer((socket) => {
     let request = "";
     socket.setEncoding("utf8").on("error", () => undefined);
@@ -28,21 +23,23 @@ async function serveProgram(
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
-  fakeProgram(
+  const path = fakeProgram(
     name,
-    `input=; case "$*" in ${readsInput}) input=$(cat);; esac
+    `input=; case "$*" in *"${readsInput}"*) input=$(cat);; esac
 exec 3<>/dev/tcp/127.0.0.1/${(server.address() as AddressInfo).port}
 printf '%s\\0' "$#" "$input" "$@" >&3
 read -r code <&3
 cat <&3 >&$((code ? 2 : 1))
 exit "$code"`,
   );
+  servedPrograms.set(path, { readsInput, respond });
+  onTestFinished(() => void servedPrograms.delete(path));
 }
 
 /** An empty cluster behind the kubectl of this test. `writes` has each call that changes it. */
 export async function fakeKubectl(): Promise<{ cluster: StoredCluster; writes: string[] }> {
   const [cluster, writes] = [new StoredCluster(temporaryDirectory()), [] as string[]];
-  await serveProgram("kubectl", '*"-f -"*', (args, input) => {
+  await serveProgram("kubectl", "-f -", (args, input) => {
     const isRead = args.some((word) => ["get", "config", "proxy", "logs", "--dry-run=server"].includes(word));
     if (!isRead) writes.push(args.join(" "));
     return cluster.kubectl(args, input);
@@ -63,7 +60,7 @@ const kubeconfig = JSON.stringify({
  */
 export async function fakeSsh(respond?: (address: string, script: string) => Response | undefined): Promise<string[]> {
   const scripts: string[] = [];
-  await serveProgram("ssh", "*", (args, script) => {
+  await serveProgram("ssh", "", (args, script) => {
     scripts.push(script);
     const response = respond?.(args.at(-2) ?? "", script);
     if (response !== undefined) return response;

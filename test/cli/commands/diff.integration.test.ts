@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { describe, expect, test } from "vitest";
 import { diff } from "../../../src/cli/commands/diff.ts";
-import { runProcess } from "../../../src/system/process.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { compareBuilds } from "../../../src/cli/diff/build-facts.ts";
 import { stackSections } from "../../support/stack-sections.ts";
@@ -14,9 +13,9 @@ import { readRendered } from "../../../src/cli/diff/rendered.ts";
 import { failureOf } from "../../support/failure.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { packageRoot } from "../../../src/system/paths.ts";
+import { runCommand } from "../../support/commands/run-command.ts";
 
-const quorum = (...args: string[]) =>
-  runProcess(process.execPath, [join(packageRoot, "src/cli/main.ts"), ...args], { cwd: packageRoot });
+const quorum = (...args: string[]) => runCommand(args);
 const leftOver = () => readdirSync(tmpdir()).filter((name) => name.startsWith("quorum-diff-"));
 
 /** A repository with one commit of the given files. */

@@ -169,11 +169,10 @@ test("a stack without a registry keeps the images of its releases in its cluster
   const script = join(temporaryDirectory(), "repair.mjs");
   writeFileSync(
     script,
-    `import { cpSync, readFileSync } from "node:fs";
+    `import { cpSync } from "node:fs";
 cpSync(${JSON.stringify(join(last.root, ".quorum"))}, ".quorum", { recursive: true });
-const [, installed] = /main: (.*)index.ts/.exec(readFileSync("Pulumi.yaml", "utf8"));
-const { Stack } = await import(installed + "src/engine/stack-file/load-stack.ts");
-const { repairRegistry } = await import(installed + "src/cli/images/cluster-images.ts");
+const { Stack } = requireQuorum("src/engine/stack-file/load-stack.ts");
+const { repairRegistry } = requireQuorum("src/cli/images/cluster-images.ts");
 await repairRegistry({ stack: new Stack({ stack: "live" }), log: console.log });`,
   );
   const pinned = { context: "app", digest: digest() };

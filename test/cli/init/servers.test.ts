@@ -1,6 +1,7 @@
+import { Resolver } from "node:dns/promises";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, test, vi } from "vitest";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
@@ -17,8 +18,7 @@ const offline = { HTTPS_PROXY: `http://${registry.host}`, https_proxy: `http://$
 /** A project that has a stack dev already. Its package leads to the copy whose command runs. */
 const project = {
   "node_modules/quorum/package.json": '{ "exports": { "./stack": "./stack.mjs" } }',
-  "node_modules/quorum/stack.mjs":
-    'export const { deploy } = await import(process.argv[1] + "/../../program/deploy.ts");',
+  "node_modules/quorum/stack.mjs": 'export const { deploy } = requireQuorum("src/program/deploy.ts");',
   "quorum.mjs": 'import { deploy } from "quorum/stack";\nexport default await deploy();',
   "Pulumi.yaml": "name: shop\nruntime: nodejs\nmain: quorum.mjs\nconfig: { quorum:owner: shop-1 }\n",
   "Pulumi.dev.yaml": {},
@@ -167,12 +167,13 @@ test("the file deploys before its DNS record exists, and a colleague works from 
     "compose.yaml": compose,
     ".env": "TOKEN=only-the-owner-has-this\n",
   });
-  const resolver = `const { prototype } = require("dns/promises").Resolver;
-prototype.resolve4 = async () => [process.env.RECORD];
-prototype.resolve6 = async () => [];`;
-  const committed = { "Pulumi.prod.yaml": readFileSync(file, "utf8"), "dns.cjs": resolver };
-  const run = (line: string, RECORD = "203.0.113.11", own = {}) =>
-    runInClone(line, { ...committed, ...own }, { ...offline, RECORD, NODE_OPTIONS: "--require ./dns.cjs" });
+  using resolve4 = vi.spyOn(Resolver.prototype, "resolve4");
+  using _resolve6 = vi.spyOn(Resolver.prototype, "resolve6").mockResolvedValue([]);
+  const committed = { "Pulumi.prod.yaml": readFileSync(file, "utf8") };
+  const run = (line: string, record = "203.0.113.11", own = {}) => {
+    resolve4.mockResolvedValue([record]);
+    return runInClone(line, { ...committed, ...own }, offline);
+  };
   const holds = () => cluster.objects.filter(({ metadata }) => metadata.name === "quorum-acme-hold");
   const stored = cluster.kubectl.bind(cluster);
   let holdsAtIngress: number | undefined;

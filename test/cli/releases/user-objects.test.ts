@@ -13,8 +13,8 @@ function run(line: string, version: string, extend: string) {
     services: { api: { image, env: { VERSION: version }, secrets: { env: { KEY: { secure: "unset" } } } } },
     monitoring: { prometheus: { enabled: false } },
   };
-  const program = `const load = require("node:module").createRequire(process.argv[1]);
-const [k8s, { Workload }, { deploy }] = ["@pulumi/kubernetes", "../../components/workload/workload.ts", "../program/deploy.ts"].map((name) => load(name));
+  const program = `const k8s = require("node:module").createRequire(${JSON.stringify(import.meta.url)})("@pulumi/kubernetes");
+const [{ Workload }, { deploy }] = ["components/workload/workload.ts", "src/program/deploy.ts"].map(requireQuorum);
 module.exports = () => deploy({ extend: ({ provider, namespace }) => {
   const flags = (name, value) => new k8s.core.v1.ConfigMap(name, { metadata: { name, namespace }, data: { value } }, { provider });
   const workload = (name) => new Workload(name, { namespace, image: "${image}" }, { provider });

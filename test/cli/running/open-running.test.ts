@@ -3,12 +3,13 @@ import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { expect, test, vi } from "vitest";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { installedCopy } from "../../support/installed-copy.ts";
+import { installedCopy, sourceCopy } from "../../support/installed-copy.ts";
 import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
 import type { StoredObject } from "../../support/stored-cluster.ts";
 
 vi.setConfig({ testTimeout: 120_000 });
 const runInClone = installedCopy();
+const runSources = sourceCopy();
 const image = `busybox@sha256:${"a".repeat(64)}`;
 const existing = "{ mode: existing, context: test, kubeconfig: own.kubeconfig }";
 const file = `config:
@@ -27,8 +28,8 @@ const file = `config:
 const misspelt = file.replace("replicas:", "replica:");
 const halfEdited = file.replace("replicas: 1", 'args: ["--port');
 
-const run = (line: string, text: string, env = {}) =>
-  runInClone(line, { "Pulumi.live.yaml": text, "cluster.live.yaml": "format: 1\n", "own.kubeconfig": "{}" }, env);
+const run = (line: string, text: string, env = {}, runner = runInClone) =>
+  runner(line, { "Pulumi.live.yaml": text, "cluster.live.yaml": "format: 1\n", "own.kubeconfig": "{}" }, env);
 
 /** The cluster after two releases, which are deployed only once. */
 let objects: readonly StoredObject[] | undefined;
@@ -62,7 +63,7 @@ test.each([
 ])("%s loads neither the schema nor Pulumi", async (line, expected) => {
   await deployed();
   const env = { NODE_OPTIONS: `--import=data:text/javascript;base64,${btoa(hook)}` };
-  expect((await run(line, file, env)).text).toMatch(expected);
+  expect((await run(line, file, env, runSources)).text).toMatch(expected);
 });
 
 test("the outline has no value of a variable", async () => {

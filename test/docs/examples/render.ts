@@ -1,4 +1,4 @@
-// Runs in a project of `installedCopy`. It does for each example what `quorum policy` does, in one process, as each start costs seconds.
+// Runs in a project of `sourceCopy`. It does for each example what `quorum policy` does, in one process, as each start costs seconds.
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";

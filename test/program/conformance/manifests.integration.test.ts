@@ -1,12 +1,10 @@
-import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { runProcess } from "../../../src/system/process.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { kubeconform } from "./checkers.ts";
 import { readRender } from "./rendered.ts";
 import { kubernetesVersions } from "./schemas.ts";
-import { packageRoot } from "../../../src/system/paths.ts";
 import { isMissing } from "../../support/missing-program.ts";
+import { runCommand } from "../../support/commands/run-command.ts";
 
 /** The checker and the schemas are built from Go modules. */
 describe.skipIf(isMissing("go"))("the manifests of", () => {
@@ -14,8 +12,7 @@ describe.skipIf(isMissing("go"))("the manifests of", () => {
     "%s match the strict schemas of each Kubernetes release",
     async (stack) => {
       const directory = temporaryDirectory();
-      const args = [join(packageRoot, "src/cli/main.ts"), "render", "--stack", stack, "--out", directory];
-      const { code, stderr } = await runProcess(process.execPath, args, { cwd: packageRoot });
+      const { code, stderr } = await runCommand(["render", "--stack", stack, "--out", directory]);
       expect(code, stderr).toBe(0);
       const objects = readRender(directory);
       expect(objects.length).toBeGreaterThan(100);
