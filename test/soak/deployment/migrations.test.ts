@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { ensureImages } from "../../../src/local/local-images.ts";
 import { kubeconfig, kubectl, list } from "../../e2e/support/quorum.ts";
-import { installedCopy } from "../../support/installed-copy.ts";
+import { sourceCopy } from "../../support/installed-copy.ts";
 import { RealCli } from "../../e2e/support/real-engine/real-cli.ts";
 import { removeRemains } from "../support/remove-remains.ts";
 import { noMonitoring } from "../support/small-sections.ts";
@@ -17,7 +17,7 @@ const ways = [
   { name: "plain pulumi up", stack: "migrate-plain", line: "up --yes --skip-preview", script: pulumi },
 ];
 
-const runInClone = installedCopy();
+const runInClone = sourceCopy();
 const cli = new RealCli();
 const state = mkdtempSync(join(tmpdir(), "migrations-"));
 

@@ -5,7 +5,7 @@ import { binaryPath, ensurePart } from "../../../src/local/toolchain/programs.ts
 import { packageRoot } from "../../../src/system/paths.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
-import { installedCopy } from "../../support/installed-copy.ts";
+import { sourceCopy } from "../../support/installed-copy.ts";
 import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 
@@ -13,7 +13,7 @@ import { temporaryDirectory } from "../../support/temporary-files.ts";
  * Which host steps Pulumi's real engine runs. The hosts, the cluster and the providers are stand-ins.
  */
 
-const runInClone = installedCopy();
+const runInClone = sourceCopy();
 const standIn = (name: string): string => join(import.meta.dirname, "../../e2e/support/real-engine", name);
 const kubeconfig = JSON.stringify({
   kind: "Config",
