@@ -124,11 +124,13 @@ export const checkSteps: readonly CheckStep[] = [
   {
     name: "mesh",
     what: "manifests of dev and prod with a mesh, with istioctl and kube-score",
-    parts: ["helm", "istioctl", "kubeconform", "kube-score"],
     runs: () => [
-      vitest(
-        "test/program/conformance/mesh-analysis.integration.test.ts",
-        "test/program/conformance/mesh.integration.test.ts",
+      node(
+        join(packageRoot, "tools/main.ts"),
+        "test",
+        "soak",
+        "test/soak/analyzers/mesh-analysis.test.ts",
+        "test/soak/analyzers/mesh-schemas.test.ts",
       ),
     ],
   },

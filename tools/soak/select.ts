@@ -7,7 +7,7 @@ import { type GroupName, groupNames, groups } from "./groups.ts";
 
 /** Documents, other suites and the maintainers' tools, which matter only to a group that lists or uses them. */
 const notSource =
-  /\.md$|^(docs|\.ci)\/|^test\/(?!soak\/|e2e\/support\/)|^tools\/(?!soak\/)|^(LICENSE|renovate\.json|eslint\.config\.js|\.[^/]+)$/;
+  /\.md$|^(docs|\.ci)\/|^test\/(?!soak\/|e2e\/support\/)|^tools\/(?!soak\/)|^(LICENSE|renovate\.json|\.[^/]+)$/;
 
 /** The groups that changed paths select, each with those paths. */
 export function selectByPaths(root: string, paths: readonly string[]): Map<GroupName, string[]> {

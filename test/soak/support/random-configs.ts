@@ -41,7 +41,7 @@ function isTaken(sections: Sections): boolean {
   }
 }
 
-/** The cluster has no mesh, and so none of its kinds: test/program/conformance/mesh-analysis.integration.test.ts checks those with istioctl. */
+/** The cluster has no mesh, and so none of its kinds: test/soak/analyzers/mesh-analysis.test.ts checks those with istioctl. */
 const meshGroups = /^([a-z]+\.istio\.io|gateway\.networking\.k8s\.io)\//;
 
 async function expectDryRun(sections: Sections): Promise<void> {

@@ -2,11 +2,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { Repository } from "../../src/oci/repository.ts";
-import { stateDir } from "../../src/system/paths.ts";
-import { temporaryDirectory } from "../support/temporary-files.ts";
-import { OwnStack } from "./support/own-stack.ts";
-import { kubectl, succeed } from "./support/quorum.ts";
+import { Repository } from "../../../src/oci/repository.ts";
+import { stateDir } from "../../../src/system/paths.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
+import { OwnStack } from "../../e2e/support/own-stack.ts";
+import { kubectl, succeed } from "../../e2e/support/quorum.ts";
 
 it("an image is built with a secret, which is in no layer, log or output, and its job runs in a second stack too", async () => {
   const secret = `token-${Date.now()}`;

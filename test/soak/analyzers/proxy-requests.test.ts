@@ -7,9 +7,8 @@ import { keptProxySeries } from "../../../src/plan/mesh/proxy-series.ts";
 import { rootPolicies } from "../../../src/plan/mesh/root-policies.ts";
 import { freePort } from "../../support/free-port.ts";
 import { envoy } from "../../support/real-envoy.ts";
-import { ask, listen } from "../../soak/support/real-traefik.ts";
+import { ask, listen } from "../support/real-traefik.ts";
 import { hangMillis } from "../../support/hang-timeout.ts";
-import { isMissing } from "../../support/missing-program.ts";
 
 const callee = "outbound|80||pricing.apps.svc.cluster.local";
 const extension = (name: string, type: string, more: object = {}) => ({
@@ -97,7 +96,7 @@ function configOf(ports: Ports): object {
   };
 }
 
-describe.skipIf(isMissing(envoy))("a mesh proxy", () => {
+describe("a mesh proxy", () => {
   let [port, admin, written] = [0, 0, ""];
   let hasArrived = false;
   let proxy: ChildProcess | undefined;

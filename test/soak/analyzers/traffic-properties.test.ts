@@ -1,13 +1,14 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { parseConfig } from "../../src/config/parse.ts";
-import { collectObjects } from "../../src/engine/runtime/collect-objects.ts";
-import type { KubeObject } from "../../src/engine/runtime/objects.ts";
-import { planWaves } from "../../src/engine/runtime/waves.ts";
-import { trafficWarnings } from "../../src/plan/mesh/routes/index.ts";
-import { runProgram } from "../support/run-program.ts";
-import type { Sections } from "../support/stack-sections.ts";
-import { type Reached, TrafficModel } from "./traffic-model.ts";
+import { parseConfig } from "../../../src/config/parse.ts";
+import { collectObjects } from "../../../src/engine/runtime/collect-objects.ts";
+import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
+import { planWaves } from "../../../src/engine/runtime/waves.ts";
+import { trafficWarnings } from "../../../src/plan/mesh/routes/index.ts";
+import { runProgram } from "../../support/run-program.ts";
+import type { Sections } from "../../support/stack-sections.ts";
+import { type Reached, TrafficModel } from "../../program/traffic-model.ts";
+import "../../support/seed.ts";
 
 const key = "quorum:services.web";
 const maybe = <Value>(...values: Value[]) => fc.constantFrom(undefined, ...values);

@@ -1,13 +1,12 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { meshedObjects } from "../../support/meshed-stack.ts";
-import { kubeconform, kubeScore } from "./checkers.ts";
-import { exemptions, matches, meshExemptions, optionalChecks } from "./exemptions.ts";
-import { kubernetesVersions } from "./schemas.ts";
-import { isMissing } from "../../support/missing-program.ts";
+import { kubeconform, kubeScore } from "../../program/conformance/checkers.ts";
+import { exemptions, matches, meshExemptions, optionalChecks } from "../../program/conformance/exemptions.ts";
+import { kubernetesVersions } from "../../program/conformance/schemas.ts";
 
 /** The checkers and the schemas are built from Go modules; Istio's schemas come from the CRDs in its charts. */
-describe.skipIf(isMissing("go")).each(["dev", "prod"] as const)("stack %s with a mesh", (stack) => {
+describe.each(["dev", "prod"] as const)("stack %s with a mesh", (stack) => {
   let objects: KubeObject[];
   beforeAll(async () => {
     objects = await meshedObjects(stack);

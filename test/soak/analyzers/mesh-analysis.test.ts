@@ -7,7 +7,6 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { meshedObjects } from "../../support/meshed-stack.ts";
-import { isMissing } from "../../support/missing-program.ts";
 
 const istioctl = binaryPath("istioctl", "istioctl");
 const directory = mkdtempSync(join(tmpdir(), "mesh-analysis-"));
@@ -31,9 +30,7 @@ function analyze(objects: readonly KubeObject[]): string {
   }
 }
 
-// `npm run test:e2e` downloads istioctl. Compiling it takes minutes, so only `.ci/run` and `npm run check -- mesh` do that; without it
-// these tests are skipped.
-describe.skipIf(isMissing(istioctl)).each(["dev", "prod"] as const)("istioctl, on stack %s with a mesh", (stack) => {
+describe.each(["dev", "prod"] as const)("istioctl, on stack %s with a mesh", (stack) => {
   let objects: KubeObject[];
   beforeAll(async () => {
     objects = await meshedObjects(stack);

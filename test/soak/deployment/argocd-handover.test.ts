@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { OwnStack, type Sections } from "./support/own-stack.ts";
-import { type KubernetesObject, kubectl, objectsOf, succeed } from "./support/quorum.ts";
+import { OwnStack, type Sections } from "../../e2e/support/own-stack.ts";
+import { type KubernetesObject, kubectl, objectsOf, succeed } from "../../e2e/support/quorum.ts";
 
 /** A stack that Argo CD's field manager takes over through kubectl: Argo CD itself does not run here. */
 const stack = new OwnStack("delivered");

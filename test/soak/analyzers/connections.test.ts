@@ -1,11 +1,10 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { parseConfig } from "../../src/config/parse.ts";
-import { analyse, cyclonus, type Packet } from "../support/cyclonus.ts";
-import type { Point } from "../plan/connections/policy-evaluator.ts";
-import { runProgram } from "../support/run-program.ts";
-import type { Recording } from "../support/recorder.ts";
-import { rich, templates, type Template } from "./connections-stack.ts";
-import { isMissing } from "../support/missing-program.ts";
+import { parseConfig } from "../../../src/config/parse.ts";
+import { analyse, type Packet } from "../../support/cyclonus.ts";
+import type { Point } from "../../plan/connections/policy-evaluator.ts";
+import { runProgram } from "../../support/run-program.ts";
+import type { Recording } from "../../support/recorder.ts";
+import { rich, templates, type Template } from "../../program/connections-stack.ts";
 
 const partner = "198.51.100.9";
 const stranger = "203.0.113.7";
@@ -57,7 +56,7 @@ function policiesOf(recording: Recording) {
   }));
 }
 
-describe.skipIf(isMissing(cyclonus))("cyclonus, given the rendered policies", () => {
+describe("cyclonus, given the rendered policies", () => {
   const questions: [string, string, Packet][] = [];
   let passing: Record<"egress" | "ingress" | "both", string[]>;
   let namespaces: { apps: string; monitoring: string };
