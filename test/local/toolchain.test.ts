@@ -7,6 +7,7 @@ import { zipkinJar } from "../../src/local/jars.ts";
 import { partDirectory, parts, partVersion, type ToolchainPartName } from "../../src/local/toolchain/parts.ts";
 import { istioRelease } from "../../src/local/toolchain/releases.ts";
 import { partKey, withRetries } from "../../src/local/toolchain/programs.ts";
+import { programDifferences } from "../e2e/support/rented/differences.ts";
 
 const names = Object.keys(parts) as ToolchainPartName[];
 
@@ -19,6 +20,11 @@ describe("the toolchain's components", () => {
     expect(partVersion(name, false)).toMatch(release);
     const pins = readFileSync(join(partDirectory(name, false), "go.mod"), "utf8");
     for (const path of Object.values(parts[name].binaries)) expect(pins).toContain(path);
+  });
+
+  test("that are patched or have a main package of ours are those that the tests list with their reasons", () => {
+    const changed = names.filter((name) => "patches" in parts[name] || "sources" in parts[name]);
+    expect(Object.keys(programDifferences).sort()).toEqual(changed.sort());
   });
 
   const librariesOf = (part: ToolchainPartName) => {

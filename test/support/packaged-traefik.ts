@@ -4,14 +4,15 @@ import type { TestContext } from "vitest";
 import { fetchFromCondaForge } from "../../src/local/toolchain/index.ts";
 import { cacheDir, ensureDir } from "../../src/system/paths.ts";
 
-const version = "3.7";
-const program = join(cacheDir, "tools", `traefik-v${version}`, "traefik");
+export const packagedTraefikVersion = "3.7";
+const program = join(cacheDir, "tools", `traefik-v${packagedTraefikVersion}`, "traefik");
 
-/** The path of conda-forge's Traefik. The test is skipped if that cannot be had. */
-export async function packagedTraefik(skip: TestContext["skip"]): Promise<string> {
+/** The path of conda-forge's Traefik. @param skip skips the test if that cannot be had; without it, that is an error */
+export async function packagedTraefik(skip?: TestContext["skip"]): Promise<string> {
   const missing = existsSync(program)
     ? undefined
-    : await fetchFromCondaForge(["traefik"], version, ["traefik"], ensureDir(dirname(program)));
-  skip(missing !== undefined, missing);
+    : await fetchFromCondaForge(["traefik"], packagedTraefikVersion, ["traefik"], ensureDir(dirname(program)));
+  skip?.(missing !== undefined, missing);
+  if (missing !== undefined) throw new Error(missing);
   return program;
 }

@@ -20,9 +20,17 @@ const tools = [
   "tcpdump",
   "ip",
   "iptables",
+  "dnsmasq",
+  "mkfs.ext4",
 ];
 /** Packages that are not named after their program. */
-const packages: Readonly<Record<string, string>> = { nft: "nftables", wg: "wireguard-tools", ip: "iproute2" };
+const packages: Readonly<Record<string, string>> = {
+  nft: "nftables",
+  wg: "wireguard-tools",
+  ip: "iproute2",
+  dnsmasq: "dnsmasq-base",
+  "mkfs.ext4": "e2fsprogs",
+};
 
 /** Installs the test tools. @throws with the missing tools if it cannot install them */
 export async function installTestTools(log: (line: string) => void): Promise<void> {

@@ -68,6 +68,19 @@ export class UserRepository {
     return stdout;
   }
 
+  /** Runs lines on its owner's machine. */
+  typed(lines: string): Promise<string> {
+    return this.shell(lines);
+  }
+
+  /** Like `typed`, but also logs the lines with their duration and output. @returns both of their output streams */
+  async shown(lines: string): Promise<string> {
+    const began = performance.now();
+    const output = await this.typed(`exec 2>&1\n${lines}`);
+    console.log(`$ ${lines} (${((performance.now() - began) / 1000).toFixed(0)} s)\n${output}`);
+    return output;
+  }
+
   remove(): void {
     rmSync(dirname(this.directory), { recursive: true, force: true });
   }

@@ -1,17 +1,15 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { tagBases } from "../../../src/local/build-bases.ts";
 import { ensureImages } from "../../../src/local/local-images.ts";
-import { runsPackaged } from "../../../src/local/toolchain/index.ts";
 import { Internet } from "../../e2e/support/rented/internet.ts";
 import { packageArchive } from "../../support/package-archive.ts";
 import { smallApp } from "../../support/user-repository.ts";
 import { startContainerdStore } from "../support/containerd-store.ts";
-import { ofThisMachine } from "../../e2e/support/rented/prod-stack.ts";
 import { ServerOwner } from "../../e2e/support/rented/server-owner.ts";
 import { smallServer } from "../../e2e/support/rented/small-shop.ts";
+import { stackDifferences } from "../../e2e/support/rented/differences.ts";
 
-// The stack file names the shipped Kubernetes, which conda-forge does not have: run it with QUORUM_COMPILE=1.
-describe.skipIf(runsPackaged())("a server whose owner builds with Docker's containerd store", () => {
+describe("a server whose owner builds with Docker's containerd store", () => {
   const [internet, server] = [new Internet(), smallServer(1)];
   const init = `npx quorum init prod --host debian@${server.address} --domain shop.example.com`;
   const up = "npx quorum up --stack prod 2>&1";
@@ -38,7 +36,7 @@ describe.skipIf(runsPackaged())("a server whose owner builds with Docker's conta
     await server.create();
     for (const owner of [shop, blog]) {
       console.log(await owner.typed(`${init} 2>&1`));
-      owner.edit(ofThisMachine([]));
+      owner.edit(stackDifferences());
       // one-server.test.ts has these parts.
       owner.edit({
         ingress: undefined,

@@ -1,8 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { existingHosts, stopHost } from "../../../src/local/hosts.ts";
-import { runsPackaged } from "../../../src/local/toolchain/index.ts";
-import { succeed } from "../../e2e/support/quorum.ts";
 import { Internet, internet as routerAddress } from "../../e2e/support/rented/internet.ts";
 import { failedVisits, openRequest } from "../../e2e/support/rented/from-router.ts";
 import { RealCli } from "../../e2e/support/real-engine/real-cli.ts";
@@ -25,13 +22,9 @@ async function failedDuring(deploy: () => Promise<unknown>): Promise<string[]> {
   }).finally(stream.stop);
 }
 
-// The stack file names the shipped Kubernetes, which conda-forge does not have: run it with QUORUM_COMPILE=1.
-describe.skipIf(runsPackaged())("one rented server without the direct engine", { timeout: 3_600_000 }, () => {
-  const stopped = existingHosts();
+describe("one rented server without the direct engine", { timeout: 3_600_000 }, () => {
   beforeAll(async () => {
     [cli, shop] = [new RealCli(), new SmallShop()];
-    // Two cores cannot run both clusters.
-    for (const name of stopped) await stopHost(name);
     await cli.start();
     await shop.create();
     await internet.start();
@@ -44,7 +37,6 @@ describe.skipIf(runsPackaged())("one rented server without the direct engine", {
     await server.remove();
     await internet.stop();
     cli.stop();
-    if (stopped.length > 0) await succeed(["start"]);
   });
 
   test("a plain pulumi up takes it to HTTPS without a registry, and deploys a change", async () => {

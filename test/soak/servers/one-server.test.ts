@@ -1,10 +1,7 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { parse } from "yaml";
-import { existingHosts, stopHost } from "../../../src/local/hosts.ts";
-import { runsPackaged } from "../../../src/local/toolchain/index.ts";
-import { eventually, succeed } from "../../e2e/support/quorum.ts";
-import { file, Internet, storeKey } from "../../e2e/support/rented/internet.ts";
+import { eventually } from "../../e2e/support/quorum.ts";
+import { file, Internet } from "../../e2e/support/rented/internet.ts";
 import type { RentedServer } from "../../e2e/support/rented/servers.ts";
 import { failedVisits, openPorts } from "../../e2e/support/rented/from-router.ts";
 import { describeUse, platformUse, podUse } from "../support/pod-use.ts";
@@ -18,12 +15,7 @@ const clones: SmallShop[] = [];
 let shop: SmallShop;
 let ordered = 0;
 
-async function type(lines: string, clone = shop): Promise<string> {
-  const began = performance.now();
-  const output = await clone.typed(`exec 2>&1\n${lines}`);
-  console.log(`$ ${lines} (${((performance.now() - began) / 1000).toFixed(0)} s)\n${output}`);
-  return output;
-}
+const type = (lines: string, clone = shop) => clone.shown(lines);
 
 async function newClone(): Promise<SmallShop> {
   await shop.commit();
@@ -50,34 +42,15 @@ async function order(count: number): Promise<void> {
   await expectOrders();
 }
 
-/** Adds the keys of one of the guide's examples to the stack file. */
-function addKeys(text: string): void {
-  const leaves = (value: unknown, path: string[]): [string, unknown][] =>
-    typeof value === "object" && value !== null
-      ? Object.entries(value).flatMap(([key, inner]) => leaves(inner, [...path, key]))
-      : [[path.join("/").replace("quorum:", ""), value]];
-  shop.edit(Object.fromEntries(leaves(parse(fromGuide(text)), [])));
-}
-
-function setSecrets(): Promise<string> {
-  const values = ["password-of-the-test-backups", storeKey, storeKey, "http://hooks.example.com/slack"];
-  return type(fromGuide("secret set").replaceAll(/^/gm, () => `echo ${values.shift() ?? ""} | `));
-}
-
 async function moveFirstHost({ address }: RentedServer): Promise<void> {
   const hostKey = /ssh-ed25519 \S+/.exec(await shop.typed(`ssh-keyscan -t ed25519 ${address}`))?.[0];
   shop.edit({ "controlPlane/hosts/server-1/address": address, "controlPlane/hosts/server-1/hostKey": hostKey });
   await shop.commit();
 }
 
-// The stack file names the shipped Kubernetes, which conda-forge does not have: run it with QUORUM_COMPILE=1.
-describe.skipIf(runsPackaged())("a Compose app on a server of 4 GiB, by the guide", () => {
-  const stopped = existingHosts();
-
+describe("a Compose app on a server of 4 GiB, by the guide", () => {
   beforeAll(async () => {
     clones.push((shop = new SmallShop()));
-    // Two cores cannot run both clusters.
-    for (const name of stopped) await stopHost(name);
     await shop.create();
     await internet.start();
     await internet.startAccounts();
@@ -88,7 +61,6 @@ describe.skipIf(runsPackaged())("a Compose app on a server of 4 GiB, by the guid
     for (const clone of clones) await clone.discard();
     for (const server of [first, second, third, replacement, lastReplacement]) await server.remove();
     await internet.stop();
-    if (stopped.length > 0) await succeed(["start"]);
   });
 
   test("init writes the server's sizes, and names one DNS record", async () => {
@@ -156,13 +128,7 @@ describe.skipIf(runsPackaged())("a Compose app on a server of 4 GiB, by the guid
   });
 
   test("with backups and a receiver, someone is notified, and a table comes back", async () => {
-    addKeys("quorum:backup");
-    shop.edit({
-      "backup/caCertificate": readFileSync(file("site.crt"), "utf8"),
-      "monitoring/alertmanager/unattended": undefined,
-      "policy/exceptions/1": undefined,
-    });
-    await setSecrets();
+    await shop.addBackups();
     await type(up);
     await type(fromGuide("alert test"));
     expect(internet.notifications.join("\n")).toMatch(/^\/slack .*test/im);
@@ -198,7 +164,7 @@ describe.skipIf(runsPackaged())("a Compose app on a server of 4 GiB, by the guid
     await replacement.create();
     shop = await newClone();
     await moveFirstHost(replacement);
-    await setSecrets();
+    await shop.setSecrets();
     for (const [, key = ""] of (await type(`! ${up}`)).matchAll(/^ +(services\.\S+):/gm))
       await shop.typed(`echo interim-value | npx quorum secret set ${key} --stack prod`);
     const orders = acmeOrders();
@@ -213,7 +179,7 @@ describe.skipIf(runsPackaged())("a Compose app on a server of 4 GiB, by the guid
 
   test("it grows to three servers, each of which serves every row", async () => {
     for (const server of [second, third]) await server.create();
-    addKeys("server-2");
+    shop.addKeys("server-2");
     const failed = await failedVisits([replacement], () => type(up));
     pointAt(replacement, second, third);
     for (const server of [replacement, second, third]) await expectOrders(server);

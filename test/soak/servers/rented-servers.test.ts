@@ -1,9 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
 import { seriesOf } from "../../data/rules/other-programs.ts";
-import { existingHosts, stopHost } from "../../../src/local/hosts.ts";
-import { runsPackaged } from "../../../src/local/toolchain/index.ts";
-import { eventually, succeed } from "../../e2e/support/quorum.ts";
+import { eventually } from "../../e2e/support/quorum.ts";
 import { Internet, internet as routerAddress } from "../../e2e/support/rented/internet.ts";
 import { RentedServer } from "../../e2e/support/rented/servers.ts";
 import { packageArchive } from "../../support/package-archive.ts";
@@ -77,14 +75,9 @@ async function expectEncryption(): Promise<void> {
   ]);
 }
 
-// The stack file names the shipped Kubernetes, which conda-forge does not have: run it with QUORUM_COMPILE=1.
-describe.skipIf(runsPackaged())("Pulumi.prod.yaml on three new servers", () => {
-  const stopped = existingHosts();
-
+describe("Pulumi.prod.yaml on three new servers", () => {
   beforeAll(async () => {
     shop = new ServerOwner();
-    // Two cores cannot run both clusters.
-    for (const name of stopped) await stopHost(name);
     const unavailable = await provideImages();
     await shop.shell(`git init --quiet && npm install -D ${await packageArchive()}`);
     await internet.start();
@@ -97,7 +90,6 @@ describe.skipIf(runsPackaged())("Pulumi.prod.yaml on three new servers", () => {
     for (const server of servers) await server.remove();
     await internet.stop();
     shop.remove();
-    if (stopped.length > 0) await succeed(["start"]);
   });
 
   test("without the DNS records, up stops before it changes a server", async () => {

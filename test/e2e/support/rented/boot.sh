@@ -1,9 +1,9 @@
 #!/bin/bash
-# Boots systemd in a root file system. Called as: boot.sh DIRECTORY, as the first process of new namespaces.
+# Boots systemd from a disk image. Called as: boot.sh IMAGE DIRECTORY, as the first process of new namespaces.
 set -euo pipefail
-cd "$1"
-mount --bind . .
-cd "$1"
+# The mount and its loop device end with the namespace. With barriers, each write of etcd would wait until the whole image is flushed.
+mount -o loop,nobarrier "$1" "$2"
+cd "$2"
 mount -t proc proc proc
 # Only the settings of its own network are the server's to change; those of the kubelet are files.
 mount --bind proc/sys/net proc/sys/net

@@ -8,11 +8,12 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { registryPort } from "../../../../src/local/local-registry.ts";
 import { namespaceFile } from "../../../../src/local/network.ts";
-import { findProgram, install } from "../../../../src/local/packages.ts";
 import { binaryPath, ensureParts, partVersion } from "../../../../src/local/toolchain/index.ts";
 import { ensureDir } from "../../../../src/system/paths.ts";
 import { run, tryRun } from "../../../../src/system/run.ts";
 import { eventually } from "../quorum.ts";
+import { localPath } from "./server-images.ts";
+import { installTestTools } from "../../../support/test-tools.ts";
 
 export const directory = join(tmpdir(), "quorum-rented");
 export const file = (name: string) => join(directory, name);
@@ -47,7 +48,7 @@ export class Internet {
   #dns: ChildProcess | undefined;
 
   async start(): Promise<void> {
-    await install(() => (findProgram("dnsmasq") === undefined ? ["dnsmasq-base"] : []), console.log);
+    await installTestTools(console.log);
     ensureDir(directory);
     await run("ip", ["netns", "add", `quorum-${router}`]);
     for (const line of [
@@ -168,7 +169,13 @@ export class Internet {
       else createReadStream(binary, { start: this.corruptsDownloads ? 1 : 0 }).pipe(response);
     } else if (path.startsWith("/v2/")) {
       const forwarded = request(
-        { host: "127.0.0.1", port: registryPort, path, method, headers: { ...headers, "x-forwarded-proto": "https" } },
+        {
+          host: "127.0.0.1",
+          port: registryPort,
+          path: localPath(path),
+          method,
+          headers: { ...headers, "x-forwarded-proto": "https" },
+        },
         (answer) => answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers)),
       );
       incoming.pipe(forwarded.on("error", () => response.destroy()));

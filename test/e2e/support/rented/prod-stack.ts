@@ -9,6 +9,7 @@ import { imageReference } from "../../../../src/plan/images/index.ts";
 import { ensureCondaImages } from "../official-images/conda-images.ts";
 import { file, internet, storeKey } from "./internet.ts";
 import type { RentedServer } from "./servers.ts";
+import { stackDifferences } from "./differences.ts";
 
 /** Gets the images that `Internet` serves. @returns the images that cannot be had */
 export async function provideImages(...more: string[]): Promise<string[]> {
@@ -52,23 +53,6 @@ export function withKeys(text: string, values: Readonly<Record<string, unknown>>
   return document.toString();
 }
 
-/** The servers share this machine's disk and its kernel, which may have cgroup v1. Images may be those of the recipes. */
-export const ofThisMachine = (unavailable: readonly string[]) => ({
-  "ingress/acme/server": "https://acme.example.com:14000/dir",
-  "ingress/acme/caCertificate": readFileSync(file("site.crt"), "utf8"),
-  "controlPlane/kubelet/evictionHard": {
-    "memory.available": "100Mi",
-    "nodefs.available": "2Gi",
-    "imagefs.available": "2Gi",
-  },
-  "controlPlane/kubelet/imageGCHighThresholdPercent": 100,
-  "controlPlane/kubelet/failCgroupV1": false,
-  "controlPlane/kubeProxy/conntrack/maxPerCore": 0,
-  "controlPlane/ignorePreflightErrors": ["SystemVerification"],
-  "images/unavailable": unavailable,
-  "images/mirror": "registry.example.com",
-});
-
 /** A release's Pulumi.prod.yaml for these servers, with the shop. */
 export function prodStack(
   text: string,
@@ -98,8 +82,10 @@ export function prodStack(
     "monitoring/prometheus/cpuMillis": 50,
     "monitoring/prometheus/scrapeIntervalSeconds": 60,
   };
+  // Some images of this stack have no recipe. Its mirror is tested too, as the stack from `init` has none.
+  const images = { "images/unavailable": unavailable, "images/mirror": "registry.example.com" };
   const more = { "mesh/build": "stock", "services/shop": shopService };
-  const keys = { ...addressesAndKeys, ...sizes, ...ofThisMachine(unavailable), ...more };
+  const keys = { ...addressesAndKeys, ...sizes, ...stackDifferences(), ...images, ...more };
   return withKeys(text.replaceAll("s3.example.com", "$&:9000"), keys);
 }
 

@@ -39,7 +39,7 @@ export class ServerOwner extends UserRepository {
     this.write({ "Pulumi.prod.yaml": withKeys(this.read("Pulumi.prod.yaml"), values) });
   }
 
-  typed(lines: string): Promise<string> {
+  override typed(lines: string): Promise<string> {
     const settings = [`SSH_AUTH_SOCK=${file("agent.sock")}`, `NODE_EXTRA_CA_CERTS=${file("site.crt")}`];
     return this.shell(["nsenter", ...withRouter("env", ...settings, "bash", "-ec", lines)].map(shellQuote).join(" "));
   }

@@ -18,6 +18,9 @@ const repository = `mkdir -p /srv/debian/partial && cd /srv/debian && apt-get -q
 const masked =
   "systemd-binfmt systemd-modules-load systemd-pstore console-getty getty-static getty@tty1 sys-kernel-config.mount sys-kernel-debug.mount sys-kernel-tracing.mount";
 
+/** What the guide to rented servers asks for. */
+const diskGiB = 40;
+
 export function serverImage() {
   const options = [repository, `systemctl mask ${masked}`, "useradd --create-home --password x debian"].map(
     (line) => `--customize-hook=chroot "$1" env -u APT_CONFIG sh -c '${line}'`,
@@ -31,12 +34,13 @@ const meminfo = (memoryMiB: number) =>
     .replaceAll(/^(Mem\w+: +)\d+/gm, (_, name: string) => `${name}${memoryMiB * 1024}`)
     .trim();
 
-/** A new Debian with systemd and sshd. As at a provider, it has a /32 address and a small MTU, and its only neighbour is a router. */
+/** A new Debian with systemd and sshd. As at a provider, it has its own disk, a /32 address and a small MTU, and its only neighbour is a router. */
 export class RentedServer {
   readonly name: string;
   readonly address: string;
   readonly ipv6: string;
   readonly #root: string;
+  readonly #disk: string;
   readonly #memoryMiB: number | undefined;
 
   /** @param memoryMiB what it reports, and all that its processes can use; by default this machine's memory */
@@ -46,6 +50,7 @@ export class RentedServer {
     this.address = `10.211.${number}.${10 + number}`;
     this.ipv6 = `fd00:211:${number}::2`;
     this.#root = join(directory, this.name);
+    this.#disk = `${this.#root}.ext4`;
   }
 
   async create(): Promise<void> {
@@ -71,6 +76,9 @@ export class RentedServer {
       writeFileSync(join(this.#root, path), `${text}\n`);
     }
     await run("sh", ["-c", "rm etc/ssh/ssh_host_* && ssh-keygen -A -f ."], { cwd: this.#root });
+    // The file is sparse, so it takes only the room that the server uses.
+    await run("mkfs.ext4", ["-q", "-d", this.#root, this.#disk, `${diskGiB}G`]);
+    rmSync(this.#root, { recursive: true });
     await this.powerOn();
   }
 
@@ -103,7 +111,7 @@ export class RentedServer {
       args: [
         ...["-c", enter, "bash", "nsenter", `--net=${namespaceFile(name)}`],
         ...["unshare", "--mount", "--uts", "--ipc", "--cgroup", "--pid", "--fork"],
-        ...["/bin/bash", join(import.meta.dirname, "boot.sh"), this.#root],
+        ...["/bin/bash", join(import.meta.dirname, "boot.sh"), this.#disk, ensureDir(this.#root)],
       ],
       ready: async () => (await this.trySsh("true")).code === 0,
       readySeconds: 120,
@@ -148,6 +156,6 @@ export class RentedServer {
 
   async remove(): Promise<void> {
     await this.powerOff();
-    rmSync(this.#root, { recursive: true, force: true });
+    for (const path of [this.#root, this.#disk]) rmSync(path, { recursive: true, force: true });
   }
 }

@@ -1,9 +1,10 @@
-import { tagBases } from "../../../../src/local/build-bases.ts";
-import { file } from "./internet.ts";
+import { parse } from "yaml";
+import { file, storeKey } from "./internet.ts";
 import { RentedServer } from "./servers.ts";
 import { packageArchive } from "../../../support/package-archive.ts";
-import { ofThisMachine, provideImages } from "./prod-stack.ts";
 import { guideBlock, ServerOwner } from "./server-owner.ts";
+import { backupDifferences, stackDifferences } from "./differences.ts";
+import { provideServerImages } from "./server-images.ts";
 
 /** A code block of the guide, with the test's addresses: 203.0.113.11 is the first server, .12 the second, and so on. */
 export function fromGuide(text: string): string {
@@ -82,8 +83,6 @@ process.on("SIGTERM", () => process.exit());
 
 /** A Compose app with a web service, a worker and PostgreSQL, whose owner follows the guide to rented servers. */
 export class SmallShop extends ServerOwner {
-  #unavailable: readonly string[] = [];
-
   constructor() {
     super({});
     // No daemon answers there, so quorum starts its own on the router.
@@ -92,17 +91,40 @@ export class SmallShop extends ServerOwner {
 
   /** Writes the app, installs quorum, and gets the images that `Internet` serves. */
   async create(): Promise<void> {
-    this.#unavailable = await provideImages("registry", "victoria-logs", "caddy");
-    await tagBases();
+    await provideServerImages();
     this.write(files);
     await this.shell(`npm install --prefix ../driver pg@8.23.1 && mv ../driver/node_modules app/vendor
 git init --quiet && npm install -D ${await packageArchive()}`);
   }
 
-  /** All that the tests change in the file from `init`: the CA, the mirror, and what the servers share with this machine. */
   async adaptStack(): Promise<void> {
-    this.edit({ ...ofThisMachine(this.#unavailable), "controlPlane/hosts/server-1/cpus": 2 });
+    this.edit(stackDifferences());
     await this.commit();
+  }
+
+  /** Adds the keys of one of the guide's examples to the stack file. */
+  addKeys(text: string): void {
+    const leaves = (value: unknown, path: string[]): [string, unknown][] =>
+      typeof value === "object" && value !== null
+        ? Object.entries(value).flatMap(([key, inner]) => leaves(inner, [...path, key]))
+        : [[path.join("/").replace("quorum:", ""), value]];
+    this.edit(Object.fromEntries(leaves(parse(fromGuide(text)), [])));
+  }
+
+  /** Configures backups and a receiver, as the guide says. */
+  async addBackups(): Promise<void> {
+    this.addKeys("quorum:backup");
+    this.edit({
+      ...backupDifferences(),
+      "monitoring/alertmanager/unattended": undefined,
+      "policy/exceptions/1": undefined,
+    });
+    await this.setSecrets();
+  }
+
+  async setSecrets(): Promise<void> {
+    const values = ["password-of-the-test-backups", storeKey, storeKey, "http://hooks.example.com/slack"];
+    await this.shown(fromGuide("secret set").replaceAll(/^/gm, () => `echo ${values.shift() ?? ""} | `));
   }
 
   async commit(): Promise<void> {
