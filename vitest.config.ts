@@ -6,8 +6,9 @@ const storyFiles = (...names: string[]) => names.map((name) => `test/e2e/${name}
 /** End-to-end tests of stack dev's services, from a user's perspective. They restart pods, but do not change the stack. */
 const appStories = storyFiles("start", "jobs", "app");
 /** Tests with additional stacks, which would take CPU from the tests that measure an app under load. */
-const stackStories = storyFiles("builds", "handover", "database-recovery");
-const changeStories = [...stackStories, ...storyFiles("prometheus", "change", "faults", "dev", "down")];
+const stackStories = storyFiles("readme", "database-recovery");
+/** The server comes last, when stack dev no longer needs the CPUs. */
+const changeStories = [...stackStories, ...storyFiles("prometheus", "change", "faults", "dev", "down", "server")];
 /** Removes all hosts on the machine, regardless of their owner, and the directory of the checkout's services. */
 const lastStory = storyFiles("reset");
 /** Tests of stack dev's components that must run in this order. */
@@ -99,7 +100,7 @@ export default defineConfig({
           ...onCluster,
         },
       },
-      { test: { name: "changes", include: changeStories, ...onCluster } },
+      { test: { name: "changes", include: changeStories, ...onCluster, testTimeout: 900_000, hookTimeout: 900_000 } },
       { test: { name: "end", include: lastStory, ...onCluster } },
       {
         test: {

@@ -2,6 +2,8 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { clientOf, DatabaseStack, pgbenchSums, resources } from "./support/database-stack.ts";
 import { eventually, kubectl } from "./support/quorum.ts";
 import { type ResticServer, startResticServer } from "./support/restic-server.ts";
+import { ensureImages } from "../../src/local/local-images.ts";
+import { ensureOfficialImages } from "./support/official-images/build.ts";
 
 const image = "postgres:15";
 const services = {
@@ -19,6 +21,7 @@ let server: ResticServer;
 let shop: DatabaseStack;
 
 beforeAll(async () => {
+  await Promise.all([ensureImages(["restic"], console.log), ensureOfficialImages(["postgres"], console.log)]);
   server = await startResticServer(18_013);
   shop = new DatabaseStack("recovery", server, services);
   expect((await shop.up()).stdout).toContain("db/data: saved a dump of the database");

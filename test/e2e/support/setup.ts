@@ -1,22 +1,23 @@
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { loadStack } from "../../../src/engine/stack-file/load-stack.ts";
-import { chooseRelease, compileVariable } from "../../../src/local/choose-release.ts";
+import { chooseRelease } from "../../../src/local/choose-release.ts";
 import { existingHosts, hostState } from "../../../src/local/hosts.ts";
-import { ensureImages, ensureLayers, imagesToBuild, partsOf } from "../../../src/local/local-images.ts";
+import { ensureLayers, imagesToBuild, partsOf } from "../../../src/local/local-images.ts";
 import { localRequirements } from "../../../src/local/requirements.ts";
 import { findBrowser } from "../../../tools/docs/browser.ts";
 import { ensurePackages, install } from "../../../src/local/packages.ts";
 import { allowCompiling } from "../../../src/local/toolchain/compiling.ts";
-import { ensureParts, fetchPart, hostParts } from "../../../src/local/toolchain/programs.ts";
+import { ensureParts, hostParts } from "../../../src/local/toolchain/programs.ts";
 import { toolPath } from "../../../src/local/tools.ts";
 import { stateDir } from "../../../src/system/paths.ts";
 import { installTestTools } from "../../support/test-tools.ts";
-import { ensureEnvoy } from "../../support/real-envoy.ts";
 import { ensureRestic } from "../../support/real-restic.ts";
-import { ensureOfficialImages } from "./official-images/build.ts";
 import { kubernetesVersions, schemaLocation } from "../../program/conformance/schemas.ts";
 import { asTyped, kubectl, type KubernetesObject, startRecord, type StartRecord } from "./quorum.ts";
+import { serverImages } from "./rented/server-images.ts";
+import { serverImage } from "./rented/servers.ts";
+import { packageArchive } from "../../support/package-archive.ts";
 
 /** Set for the projects of a run that deploys stack dev itself. */
 export const wholeRun = "QUORUM_TEST_WHOLE_RUN";
@@ -44,38 +45,32 @@ export async function prepare(): Promise<void> {
   // Also for the commands that the tests run: they deploy stacks with images that stack dev does not have.
   allowCompiling();
   await chooseRelease(log);
-  const compiles = process.env[compileVariable] === "1";
-  if (!compiles) await provideHelm();
+  await provideHelm();
   const { images } = localRequirements(loadStack("dev"), "dev");
   const parts = new Set([
     ...hostParts,
     // Integration tests check generated files with these.
     ...(["opentelemetry-collector", "prometheus", "alertmanager", "victoria-logs"] as const),
-    ...partsOf(await imagesToBuild(images)),
-    ...(compiles ? (["helm"] as const) : []),
-    ...(["cyclonus", "gitleaks", "kube-score", "kubeconform", "actionlint"] as const),
+    ...partsOf(await imagesToBuild([...images, ...serverImages()])),
+    ...(["gitleaks", "kubeconform", "actionlint", "pebble", "versitygw"] as const),
   ]);
   // Compiling needs none of the packages.
   await Promise.all([
     installAll()
       .then(() => ensureLayers(images, log))
-      .then(fetchForChecks),
+      .then(fetchForChecks)
+      .then(serverImage)
+      .then(packageArchive),
     ensureParts([...parts], log),
   ]);
-  // Like Kubernetes, it is only compiled on request, as CI does: that takes three minutes.
-  if (compiles) await ensureParts(["istioctl"], log);
-  else if (!(await fetchPart("istioctl", log)))
-    log("istioctl cannot be downloaded, so its tests are skipped; to compile it: npm run check -- mesh");
 }
 
 async function fetchForChecks(): Promise<void> {
-  // Without it, the tests that need it are skipped, like others whose binaries are missing.
-  await ensureEnvoy().catch((error: unknown) => log(`no Envoy for the integration tests: ${(error as Error).message}`));
   await ensureRestic(log);
   for (const version of kubernetesVersions) await schemaLocation(version);
 }
 
-/** Deploys stack dev with the README's command, once for the whole run, and builds additional images for the tests. */
+/** Deploys stack dev with the README's command, once for the whole run. */
 export async function startDevStack(): Promise<void> {
   // The tests' own stacks keep their records, but the cluster may have been created again.
   for (const name of globSync("cluster.*.yaml", { cwd: stateDir })) {
@@ -88,8 +83,6 @@ export async function startDevStack(): Promise<void> {
   const pods = started.code === 0 ? await podsSince(began) : [];
   writeFileSync(startRecord, JSON.stringify({ started, pods, wasRunning } satisfies StartRecord));
   if (started.code !== 0) throw new Error(`npm start ended with ${started.code}\n${started.stdout}\n${started.stderr}`);
-  await ensureImages(["restic", "perl", "node", "haproxy", "keepalived"], log);
-  await ensureOfficialImages(["postgres"], log);
 }
 
 async function podsSince(time: number): Promise<KubernetesObject[]> {

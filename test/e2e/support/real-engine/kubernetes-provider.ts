@@ -6,19 +6,17 @@ import { binaryPath } from "../../../../src/local/toolchain/programs.ts";
 import { isMapping, mapValues, valueAt } from "../../../../src/plan/util/index.ts";
 import { runProcess } from "../../../../src/system/process.ts";
 import { decode } from "../../../../src/engine/runtime/wire-format.ts";
+import { managersOf, transferFields } from "../../../../src/engine/inventory/adopt.ts";
+import type { KubeObject } from "../../../../src/engine/runtime/objects.ts";
 
 /**
  * Stands in for the releases of Pulumi's Kubernetes provider that are newer than its Go module. It applies objects with kubectl to the
  * current context of the run's `KUBECONFIG`, and waits for no rollout. As those releases do, it refuses to create an object that exists, and
  * replaces an object if an immutable field changes.
  */
-interface KubeObject {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly metadata: { readonly name: string; readonly namespace?: string };
-}
-
 type Properties = Record<string, unknown>;
+
+const manager = "pulumi-kubernetes";
 
 async function kubectl(args: readonly string[], input = ""): Promise<string> {
   // As a flag, a missing file is an error; as a variable, kubectl would ask its default address instead.
@@ -40,7 +38,7 @@ function which({ apiVersion, kind, metadata: { namespace, name } }: KubeObject):
 
 async function apply(properties: Properties): Promise<{ id: string; outs: Properties }> {
   const object = plain(properties);
-  const flags = ["--server-side", "--force-conflicts", "--field-manager=pulumi-kubernetes", "--validate=false"];
+  const flags = ["--server-side", "--force-conflicts", `--field-manager=${manager}`, "--validate=false"];
   await kubectl(["apply", ...flags, "--filename", "-"], JSON.stringify(object));
   return { id: idOf(object), outs: properties };
 }
@@ -74,8 +72,23 @@ function diff(before: KubeObject, after: KubeObject): DiffResult {
 }
 
 async function readLive(properties: Properties): Promise<unknown> {
-  const found = await kubectl(["get", ...which(plain(properties)), "--ignore-not-found", "--output", "json"]);
+  const found = await kubectl([
+    "get",
+    ...which(plain(properties)),
+    "--ignore-not-found",
+    "--show-managed-fields",
+    "--output",
+    "json",
+  ]);
   return found === "" ? undefined : JSON.parse(found);
+}
+
+/** Before an update, the provider takes the fields of its client-side apply, to which quorum gives those of the direct engine. */
+async function takeOverFields(properties: Properties): Promise<void> {
+  const live = (await readLive(properties)) as KubeObject | undefined;
+  if (!live || !managersOf(live).some((entry) => entry.manager === manager && entry.operation === "Update")) return;
+  const patch = { metadata: { managedFields: managersOf(transferFields(live, manager, [])) } };
+  await kubectl(["patch", ...which(plain(properties)), "--type=merge", "--patch", JSON.stringify(patch)]);
 }
 
 /** The live values of the fields that were applied. Secrets, and fields that the API server omits, keep their applied values. */
@@ -94,7 +107,10 @@ const provider: Provider = {
       throw new Error(`${plain(inputs).kind} "${idOf(plain(inputs))}" already exists`);
     return apply(inputs);
   },
-  update: (_id, _urn, _olds, news: Properties) => apply(news),
+  update: async (_id, _urn, _olds, news: Properties) => {
+    await takeOverFields(news);
+    return apply(news);
+  },
   read: async (id, _urn, props: Properties) => {
     const live = await readLive(props);
     return live === undefined ? { id: "" } : { id, props: refreshed(props, live) };

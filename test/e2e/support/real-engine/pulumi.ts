@@ -10,7 +10,7 @@ import messages from "@pulumi/pulumi/proto/language_pb.js";
  * The Pulumi CLI for a machine without a language host for Node. Like the real one, this one starts the project's own SDK in the `node` of
  * the PATH, which loads the program. All other commands are passed to the CLI unchanged.
  */
-const runsProgram = ["preview", "up", "refresh", "destroy"];
+const runsProgram = (process.env["REAL_PULUMI_RUNS_PROGRAM"] ?? "preview up refresh destroy").split(" ");
 
 /** Not in the SDK's published types. It answers the CLI's other requests. */
 const { LanguageServer } = languageHost as unknown as {

@@ -1,10 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { binaryPath, ensurePart } from "../../../../src/local/toolchain/programs.ts";
 import { type ProcessResult, runProcess } from "../../../../src/system/process.ts";
-import { stateDir } from "../../../../src/system/paths.ts";
+import { cacheDir, ensureDir, stateDir } from "../../../../src/system/paths.ts";
+import { fetchFromCondaForge } from "../../../../src/local/toolchain/conda-forge.ts";
 
 /** Pulumi's Kubernetes provider from its Go module, or the stand-in with the rules of newer releases. */
 export type KubernetesProvider = "real" | "stand-in";
@@ -17,7 +18,21 @@ export function fileLogin(): Record<string, string> {
   return { PULUMI_BACKEND_URL: `file://${state}`, PULUMI_CONFIG_PASSPHRASE_FILE: passphrase };
 }
 
-/** The Pulumi CLI from its Go module. It finds its providers on the PATH, and starts them with the variables of each run. */
+const packagedVersion = "3.125.0";
+const packagedCli = join(cacheDir, "tools", `pulumi-v${packagedVersion}`, "pulumi");
+
+async function ensurePackagedCli(): Promise<void> {
+  if (existsSync(packagedCli)) return;
+  const missing = await fetchFromCondaForge(
+    ["pulumi-core"],
+    packagedVersion,
+    ["pulumi"],
+    ensureDir(dirname(packagedCli)),
+  );
+  if (missing !== undefined) throw new Error(`the Pulumi CLI is unavailable: ${missing}`);
+}
+
+/** The Pulumi CLI. It finds its providers on the PATH, and starts them with the variables of each run. */
 export class RealCli {
   /** With these variables, commands find it. */
   readonly env: Record<string, string>;
@@ -25,7 +40,11 @@ export class RealCli {
   /** For `--policy-pack`: starts the installed package's pack as the language host would, which the CLI needs for a directory. */
   readonly policyPack = join(this.#folder, "policy-pack");
 
-  constructor() {
+  readonly #isPackaged: boolean;
+
+  /** @param release the current one is compiled from its Go module; conda-forge's package is much older */
+  constructor(release: "current" | "packaged" = "current") {
+    this.#isPackaged = release === "packaged";
     this.#install("pulumi", nodeScript("pulumi.ts"));
     for (const name of ["command", "docker"])
       this.#install(`pulumi-resource-${name}`, nodeScript(`${name}-provider.ts`));
@@ -41,7 +60,9 @@ cd node_modules/quorum/policy && exec node ${sdk("run-policy-pack")} "$1" .
     this.env = {
       ...fileLogin(),
       PATH: `${this.#folder}${delimiter}${process.env["PATH"] ?? ""}`,
-      REAL_PULUMI: binaryPath("pulumi", "pulumi"),
+      REAL_PULUMI: this.#isPackaged ? packagedCli : binaryPath("pulumi", "pulumi"),
+      // The older release never runs the program to refresh or destroy, and rejects a language host there.
+      ...(this.#isPackaged && { REAL_PULUMI_RUNS_PROGRAM: "preview up" }),
       PULUMI_SKIP_UPDATE_CHECK: "true",
       PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "true",
       // A provider that is built from its Go module is older than the argument `enablePatchForce`.
@@ -51,7 +72,7 @@ cd node_modules/quorum/policy && exec node ${sdk("run-policy-pack")} "$1" .
 
   /** Builds the programs that are missing. */
   async start(kubernetes: KubernetesProvider = "real"): Promise<void> {
-    await ensurePart("pulumi", console.log);
+    await (this.#isPackaged ? ensurePackagedCli() : ensurePart("pulumi", console.log));
     const plugin = "pulumi-resource-kubernetes";
     if (kubernetes === "stand-in") return this.#install(plugin, nodeScript("kubernetes-provider.ts"));
     await ensurePart("pulumi-kubernetes", console.log);

@@ -1,0 +1,90 @@
+import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { existingHosts, stopHost } from "../../src/local/hosts.ts";
+import { stopAtFirstFailure } from "./support/story.ts";
+import { readStart, succeed } from "./support/quorum.ts";
+import { failedVisits } from "./support/rented/from-router.ts";
+import { Internet } from "./support/rented/internet.ts";
+import { fromGuide, SmallShop, smallServer } from "./support/rented/small-shop.ts";
+
+/** The guide to rented servers, with the installed package. `test/soak/servers/one-server.test.ts` follows the rest of it. */
+const [internet, server, shop] = [new Internet(), smallServer(1), new SmallShop()];
+const up = fromGuide("quorum up");
+const visit = (path = "/") => shop.curl(`--fail-early 'https://shop.example.com${path}'`);
+/** A command ends while the old pod drains, and Traefik needs a moment to drop that pod. */
+const expectRelease = (text: string) => expect.poll(() => visit("/?[1-5]"), { timeout: 20_000 }).toBe(text.repeat(5));
+const expectOrders = (count: number) =>
+  expect.poll(() => visit("/orders"), { timeout: 120_000, interval: 1000 }).toBe(`${count} ordered, ${count} shipped`);
+
+// Stack dev is only kept if it ran before the tests, and two cores cannot run both.
+const stopped = readStart().wasRunning ? existingHosts() : [];
+
+stopAtFirstFailure();
+beforeEach(({ onTestFailed }) =>
+  onTestFailed(async () => {
+    console.error(await shop.kubectl("get pods -A --request-timeout=5s 2>&1 || true"));
+    console.error((await server.trySsh("journalctl --lines=30 --unit=kubelet --unit=containerd")).stdout);
+  }),
+);
+
+beforeAll(async () => {
+  for (const name of stopped) await stopHost(name);
+  await shop.create();
+  await internet.start();
+  await internet.startAccounts();
+  await server.create();
+});
+
+afterAll(async () => {
+  await shop.discard();
+  await server.remove();
+  await internet.stop();
+  if (stopped.length > 0) await succeed(["start"]);
+});
+
+test("init and up take a Compose app to HTTPS on a new server", async () => {
+  expect(await shop.shown(`${fromGuide("quorum init")} --env-file .env`)).toContain(
+    `shop.example.com A ${server.address}`,
+  );
+  await shop.adaptStack();
+  internet.setRecords({ "shop.example.com": [server.address] });
+  const output = await shop.shown(up);
+  expect(output).toContain("https://shop.example.com");
+  expect(output).not.toMatch(/^skipped/m);
+  expect(await visit()).toBe("first");
+  await expectOrders(0);
+  await visit("/order?[1-50]");
+  await expectOrders(50);
+});
+
+test("the kubelet has the users' thresholds and reservations, and watches the server's own disk", async () => {
+  const ask = async (path: string) => JSON.parse(await shop.kubectl(`get --raw /api/v1/nodes/server-1/proxy/${path}`));
+  expect((await ask("configz")).kubeletconfig).toMatchObject({
+    evictionHard: { "nodefs.available": "10%", "imagefs.available": "15%" },
+    imageGCHighThresholdPercent: 70,
+    kubeReserved: { memory: expect.any(String) },
+    systemReserved: { memory: expect.any(String) },
+  });
+  expect(Math.ceil((await ask("stats/summary")).node.fs.capacityBytes / 2 ** 30)).toBe(40);
+});
+
+test("no request fails during a change and its rollback", async () => {
+  const failed = await failedVisits([server], async () => {
+    await shop.release("second");
+    expect(await shop.shown(up)).toMatch(/sent 1 of \d+ layers/);
+    await expectRelease("second");
+    await shop.shown("npx quorum rollback --stack prod");
+    await expectRelease("first");
+  });
+  expect(failed).toEqual([]);
+});
+
+test("with backups and a receiver, someone is notified, and a dropped table comes back", async () => {
+  await shop.release("first");
+  await shop.addBackups();
+  await shop.shown(up);
+  await shop.shown(fromGuide("alert test"));
+  expect(internet.notifications.join("\n")).toMatch(/^\/slack .*test/im);
+  expect(await shop.shown(fromGuide("CREATE TABLE trial"))).toMatch(/count \n-+\n +1000\n/);
+  await expectOrders(50);
+  expect(await shop.kubectl("get pods,events -A -o yaml")).not.toMatch(/OOMKilled|Evicted|Preempted|Insufficient/);
+});
