@@ -1,9 +1,12 @@
-import { expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { stackLabel } from "../../components/platform/stack-labels.ts";
 import { waitForCertificates } from "../../src/cli/certificates.ts";
 import { parseConfig } from "../../src/config/parse.ts";
 import type { Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
 import { stackSections } from "../support/stack-sections.ts";
+import { shortenPauses } from "../support/short-pauses.ts";
+
+beforeEach(shortenPauses);
 
 const config = parseConfig(stackSections("rented"));
 const condition = (status: string, message = "") => ({ conditions: [{ type: "Ready", status, message }] });

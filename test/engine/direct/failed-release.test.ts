@@ -2,7 +2,7 @@ import { EventEmitter, once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { PassThrough } from "node:stream";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { readServing, servingLine } from "../../../src/cli/releases/serving.ts";
 import type { Config } from "../../../src/config/parse.ts";
 import { applyPlan } from "../../../src/engine/direct/apply.ts";
@@ -18,6 +18,9 @@ import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import type { Session } from "../../../src/engine/session/session.ts";
 import { desired, object } from "../../support/engine-objects.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
+import { shortenPauses } from "../../support/short-pauses.ts";
+
+beforeEach(shortenPauses);
 
 /** A Deployment whose pods answer with the status in their image's tag, or with `none` reset the connection. */
 function deployment(app: string, image: string, rollback = "release"): KubeObject {

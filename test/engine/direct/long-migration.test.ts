@@ -1,7 +1,10 @@
-import { expect, onTestFinished, test, vi } from "vitest";
+import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { waitUntilReady } from "../../../src/engine/rollout/wait.ts";
 import { object } from "../../support/engine-objects.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
+import { shortenPauses } from "../../support/short-pauses.ts";
+
+beforeEach(shortenPauses);
 
 /** Waits for a migration that succeeds at the third look, while each look takes longer than the timeout. */
 function migrate(phase: string, hasTimeout: boolean): Promise<void> {

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import { waitOrRollBack } from "../../../src/engine/rollout/rollback.ts";
 import { identityOf } from "../../../src/engine/runtime/objects.ts";
@@ -7,6 +7,9 @@ import { object } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
+import { shortenPauses } from "../../support/short-pauses.ts";
+
+beforeEach(shortenPauses);
 
 const settings = object("ConfigMap", "settings", { namespace: "apps" });
 

@@ -1,8 +1,11 @@
-import { expect, onTestFinished, test, vi } from "vitest";
+import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { diagnoseDuring } from "../../../src/engine/pulumi-cli/pulumi-diagnosis.ts";
 import { migrationAnnotation } from "../../../src/plan/jobs/index.ts";
 import { object } from "../../support/engine-objects.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
+import { shortenPauses } from "../../support/short-pauses.ts";
+
+beforeEach(shortenPauses);
 
 const deployment = (app: string, generation: number) =>
   object("Deployment", app, {
