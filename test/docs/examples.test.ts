@@ -19,10 +19,10 @@ import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { packageRoot } from "../../src/system/paths.ts";
 import { fakeProgram } from "../support/fake-program.ts";
-import { sourceCopy } from "../support/installed-copy.ts";
+import { installedCopy } from "../support/installed-copy.ts";
 import { examplesOf } from "./examples/blocks.ts";
 
-const runInClone = sourceCopy();
+const runInClone = installedCopy();
 const read = (path: string): string => readFileSync(join(packageRoot, path), "utf8");
 
 /** The problems of the pages' YAML blocks, each after its page and line. */

@@ -1,21 +1,21 @@
-// Runs in a project of `sourceCopy`. It does for each example what `quorum policy` does, in one process, as each start costs seconds.
+// Runs in a project of `installedCopy`. It does for each example what `quorum policy` does, with the same modules, to save their evaluation.
 import { readFileSync, writeFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { parse } from "yaml";
 import type * as Policy from "../../../src/engine/session/enforce-policy.ts";
 import type * as Stacks from "../../../src/engine/stack-file/load-stack.ts";
 import type { Example } from "./blocks.ts";
 
 const [input = "", output = ""] = process.argv.slice(2);
-const installed = dirname((parse(readFileSync("Pulumi.yaml", "utf8")) as { main: string }).main);
-// The copy must not ask chart repositories whether they respond.
-writeFileSync(
-  join(installed, "src/local/charts.ts"),
-  "export const isServed = async () => true, istioCharts = async () => '.', certManagerModuleChart = istioCharts;",
-);
-const { Stack } = (await import(join(installed, "src/engine/stack-file/load-stack.ts"))) as typeof Stacks;
-const policy = (await import(join(installed, "src/engine/session/enforce-policy.ts"))) as typeof Policy;
+// Chart repositories must not be asked whether they respond.
+const chart = async () => ".";
+Object.assign(requireQuorum<object>("src/local/charts.ts"), {
+  isServed: async () => true,
+  istioCharts: chart,
+  certManagerModuleChart: chart,
+});
+const { Stack } = requireQuorum<typeof Stacks>("src/engine/stack-file/load-stack.ts");
+const policy = requireQuorum<typeof Policy>("src/engine/session/enforce-policy.ts");
 
 const ignore = (): void => undefined;
 const problems: string[] = [];
