@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 export interface StoredObject {
@@ -35,8 +35,12 @@ export class StoredCluster {
   }
 
   get objects(): StoredObject[] {
+    return this.#read(() => true);
+  }
+
+  #read(isWanted: (key: string) => boolean): StoredObject[] {
     return readdirSync(this.directory)
-      .filter((name) => !name.startsWith("."))
+      .filter((name) => !name.startsWith(".") && isWanted(name))
       .map((name) => JSON.parse(readFileSync(join(this.directory, name), "utf8")) as StoredObject);
   }
 
@@ -72,7 +76,10 @@ export class StoredCluster {
     const items = given === undefined ? undefined : (given.items ?? [given]);
     if (verb === "get" || verb === "delete") {
       const keys = items?.map(keyOf);
-      const found = this.objects.filter((object) => keys?.includes(keyOf(object)) ?? matches(object, args));
+      const found =
+        keys === undefined
+          ? this.#read(isOfKinds(what)).filter((object) => matches(object, args))
+          : this.#read((key) => keys.includes(key));
       if (verb === "delete") this.remove(...found);
       else if (
         found.length === 0 &&
@@ -84,7 +91,7 @@ export class StoredCluster {
       return json(items === undefined && !name.startsWith("-") ? found[0] : { kind: "List", items: found });
     }
     if (items === undefined) return json({});
-    if (verb === "create" && this.objects.some((object) => items.map(keyOf).includes(keyOf(object))))
+    if (verb === "create" && items.some((item) => existsSync(join(this.directory, keyOf(item)))))
       return { code: 1, text: "Error from server (AlreadyExists): the object already exists\n" };
     const written = items.map(withStatus);
     if (!args.includes("--dry-run=server")) this.put(...written);
@@ -109,15 +116,24 @@ function withStatus(object: StoredObject): StoredObject {
 
 const pluralOf = (kind: string): string => `${kind.toLowerCase().replace(/y$/, "ie").replace(/s$/, "se")}s`;
 
-/** Whether the kinds, name, namespace and selector of a command select an object. */
+/** Selects keys by the resource types of a command, such as `pvc,jobs.batch`. */
+function isOfKinds(types: string): (key: string) => boolean {
+  const kinds = types
+    .split(",")
+    .map((each) => each.replace(/\..*/, "").replace(/^pvc$/, "persistentvolumeclaim").toLowerCase());
+  return (key) => {
+    const [kind = ""] = key.split("_");
+    return kinds.includes(kind.toLowerCase()) || kinds.includes(pluralOf(kind));
+  };
+}
+
+/** Whether the name, namespace and selector of a command select an object. */
 function matches({ kind, metadata }: StoredObject, args: readonly string[]): boolean {
-  const [, what = "", name = "-"] = args;
+  const [, , name = "-"] = args;
   const option = (...names: string[]) => args.find((_, index) => names.includes(args[index - 1] ?? ""));
-  const kinds = what.split(",").map((each) => each.replace(/\..*/, "").replace(/^pvc$/, "persistentvolumeclaim"));
   const labels = { ...metadata.labels, ...(kind === "Namespace" && { "kubernetes.io/metadata.name": metadata.name }) };
   const terms = [...(option("-l", "--selector") ?? "").matchAll(/([^,= ]+)(?:=([^,]*)| in \(([^)]*)\))?/g)];
   return (
-    kinds.some((each) => [kind.toLowerCase(), pluralOf(kind)].includes(each.toLowerCase())) &&
     (name.startsWith("-") || name === metadata.name) &&
     (option("-n", "--namespace") ?? metadata.namespace) === metadata.namespace &&
     terms.every(([, label, value, values]) =>

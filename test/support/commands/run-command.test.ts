@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { runtime } from "@pulumi/pulumi";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { installedCopy, type RunInClone, sourceCopy } from "../installed-copy.ts";
 import { fakeKubectl } from "../served-programs.ts";
 
@@ -59,6 +59,15 @@ test.each([
   const { code, text } = await renderWith(`process.env.ADDED = "1"; delete process.env.HOME; ${ending}`);
   expect(code, text).toBe(expectedCode);
   expect(processState()).toEqual(before);
+});
+
+test("a command that hangs ends with its test", async () => {
+  await renderWith("");
+  const before = processState();
+  onTestFinished(() => expect(processState()).toEqual(before));
+  const hang = 'requireQuorum("src/program/deploy.ts").deploy = () => new Promise(() => (process.env.HANGS = "1"));';
+  renderWith(hang).catch(() => undefined);
+  await vi.waitUntil(() => process.env["HANGS"], { timeout: 600_000 });
 });
 
 test("a deployment has the same output and objects as in a process of its own", async () => {

@@ -1,16 +1,18 @@
 import type { ChildProcess } from "node:child_process";
 import { Console } from "node:console";
-import { EventEmitter } from "node:events";
+import { addAbortListener, EventEmitter } from "node:events";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { Readable, Writable } from "node:stream";
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
+import { onTestFinished } from "vitest";
 import type * as CommandLine from "../../../src/cli/command-line.ts";
 import type * as CommandTable from "../../../src/cli/command-table.ts";
 import { packageRoot } from "../../../src/system/paths.ts";
 import type { ProcessResult } from "../../../src/system/process.ts";
 import { createChildProcesses } from "./children.ts";
 import { ensureInstalled } from "./compile.ts";
+import { cryptoWithKnownKeys } from "./known-keys.ts";
 import { createModules } from "./modules.ts";
 
 type Variables = Readonly<Record<string, string | undefined>>;
@@ -40,12 +42,21 @@ let previous: Promise<unknown> = Promise.resolve();
  * @throws an unhandled rejection of the command, which would have ended its process
  */
 export function runCommand(args: readonly string[], options: CommandOptions = {}): Promise<ProcessResult> {
-  const result = previous.then(ensureInstalled).then(() => withLocalStorage(() => run(args, options)));
+  const testEnd = new AbortController();
+  const result = previous.then(ensureInstalled).then(() => withLocalStorage(() => run(args, options, testEnd.signal)));
   previous = result.catch(() => undefined);
+  onTestFinished(stopWith(testEnd));
   return result;
 }
 
-async function run(args: readonly string[], options: CommandOptions): Promise<ProcessResult> {
+/** A command that hangs must not hold up the worker's other tests. It has restored the process by the next turn. */
+const stopWith = (testEnd: AbortController) => (): Promise<void> => {
+  testEnd.abort();
+  return setImmediate();
+};
+
+async function run(args: readonly string[], options: CommandOptions, testEnd: AbortSignal): Promise<ProcessResult> {
+  testEnd.throwIfAborted();
   const { root = packageRoot, cwd = root, env = {} } = options;
   const own = createProcess([process.execPath, join(root, "src/cli/launch.js"), ...args]);
   const [children, timers] = [new Set<ChildProcess>(), new Set<NodeJS.Timeout>()];
@@ -59,7 +70,10 @@ async function run(args: readonly string[], options: CommandOptions): Promise<Pr
   const modules = createModules(
     root,
     { process: own, setTimeout: tracked(setTimeout), setInterval: tracked(setInterval) },
-    { "node:child_process": createChildProcesses({ 1: own.stdout, 2: own.stderr }, children) },
+    {
+      "node:child_process": createChildProcesses({ 1: own.stdout, 2: own.stderr }, children),
+      "node:crypto": cryptoWithKnownKeys,
+    },
   );
   const main = async () => {
     const { commands } = modules<typeof CommandTable>("src/cli/command-table.ts");
@@ -71,15 +85,20 @@ async function run(args: readonly string[], options: CommandOptions): Promise<Pr
   };
   const crash = Promise.withResolvers<never>();
   const onRejection = (error: unknown) => void (own.emit("unhandledRejection", error) || crash.reject(error));
+  const { stackTraceLimit, prepareStackTrace } = Error as { stackTraceLimit: number; prepareStackTrace?: unknown };
   const globals = { console: new Console(own.stdout, own.stderr), requireQuorum: modules, stackResource: undefined };
   using _entered = enter(cwd, { ...process.env, ...env }, globals);
+  using _stop = addAbortListener(testEnd, () => crash.reject(new Error("the test has ended before its command")));
   process.on("unhandledRejection", onRejection);
   try {
     await Promise.race([main(), crash.promise]);
   } finally {
+    modules<{ interrupt: () => void }>("src/system/process.ts").interrupt();
     own.emit("exit", own.exitCode);
     for (const timer of timers) clearTimeout(timer);
     for (const child of children) child.kill();
+    // A program that has not ended has not restored these.
+    Object.assign(Error, { stackTraceLimit, prepareStackTrace });
     process.off("unhandledRejection", onRejection);
   }
   return { code: own.exitCode, stdout: own.stdout.text(), stderr: own.stderr.text() };
