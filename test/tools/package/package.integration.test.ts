@@ -1,4 +1,4 @@
-import { cpSync, globSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { cpSync, globSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join, sep } from "node:path";
 import ts from "typescript";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -154,10 +154,6 @@ export const classes = [Workload, Deep];
 });
 
 describe("examples", () => {
-  it("compile with strict settings", async () => {
-    expect((await compile("-p", ".", "--skipLibCheck")).stdout).toBe("");
-  });
-
   it.each([
     ["service", ["hello-deployment", "hello-service"]],
     ["shop", ["database-stateful-set", "shop-deployment", "connections-apps-service-database", "prometheus"]],
@@ -170,7 +166,7 @@ describe("examples", () => {
   });
 });
 
-it("reports misspelled fields of pods, and accepts outputs", async () => {
+it("compiles the examples with strict settings, reports misspelled fields of pods, and accepts outputs", async () => {
   const program = `import * as pulumi from "@pulumi/pulumi";
 import { ScheduledJob, ServiceIngress, Workload } from "quorum";
 const text = pulumi.output("a");
@@ -199,6 +195,7 @@ new Workload("e", { ...base, pod: { tolerations: "all" } });
 // @ts-expect-error: the field is env
 new Workload("f", { ...base, container: { enviroment: [] } });
 `;
-  writeFileSync(join(installed.directory, "service", "index.ts"), program);
+  mkdirSync(join(installed.directory, "fields"));
+  writeFileSync(join(installed.directory, "fields", "index.ts"), program);
   expect((await compile("-p", ".", "--skipLibCheck")).stdout).toBe("");
 });
