@@ -63,7 +63,7 @@ async function run(args: readonly string[], options: CommandOptions, testEnd: Ab
   const tracked =
     (start: typeof setInterval) =>
     (...given: Parameters<typeof setInterval>) => {
-      const timer = start(...given) as NodeJS.Timeout;
+      const timer = start(...given);
       timers.add(timer);
       return timer;
     };
