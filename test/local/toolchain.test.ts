@@ -22,7 +22,7 @@ describe("the toolchain's components", () => {
     for (const path of Object.values(parts[name].binaries)) expect(pins).toContain(path);
   });
 
-  test("that are patched or have a main package of ours are those that the tests list with their reasons", () => {
+  test("that are patched or have a custom main package are those that the tests list with their reasons", () => {
     const changed = names.filter((name) => "patches" in parts[name] || "sources" in parts[name]);
     expect(Object.keys(programDifferences).sort()).toEqual(changed.sort());
   });
