@@ -155,6 +155,7 @@ const table = {
     paths: [
       ...networkPolicies,
       "app/",
+      "src/local/toolchain/kube-network-policies/",
       ...under("components", "workload/ jobs/"),
       ...under("components/platform", "access admission chart manifests quotas rbac security-baseline"),
       ...under("src", "import/ engine/diagnosis/ engine/rollout/ cli/app/ cli/jobs/ cli/running/ program/manifest"),

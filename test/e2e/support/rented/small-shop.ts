@@ -91,10 +91,10 @@ export class SmallShop extends ServerOwner {
 
   /** Writes the app, installs quorum, and gets the images that `Internet` serves. */
   async create(): Promise<void> {
-    await provideServerImages();
     this.write(files);
-    await this.shell(`npm install --prefix ../driver pg@8.23.1 && mv ../driver/node_modules app/vendor
+    const installed = this.shell(`npm install --prefix ../driver pg@8.23.1 && mv ../driver/node_modules app/vendor
 git init --quiet && npm install -D ${await packageArchive()}`);
+    await Promise.all([installed, provideServerImages()]);
   }
 
   async adaptStack(): Promise<void> {
