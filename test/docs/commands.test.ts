@@ -5,6 +5,8 @@ import { commandsOf, shownCommands } from "./commands.ts";
 import { findUsage, positionalsOf, usagesOf } from "../../src/cli/options/usages.ts";
 import { packageRoot } from "../../src/system/paths.ts";
 import { allCommands } from "../../tools/command-table.ts";
+import { readArguments } from "../../tools/soak/arguments.ts";
+import { selectByNames } from "../../tools/soak/select.ts";
 
 const shown = shownCommands(packageRoot);
 const { scripts } = JSON.parse(readFileSync(join(packageRoot, "package.json"), "utf8")) as { scripts: object };
@@ -19,9 +21,16 @@ it.each([...new Set(shown.map(({ file }) => file))])("%s shows only commands and
   const calls = shown.filter((one) => one.file === file).flatMap(({ line }) => [...line.matchAll(npmCall)]);
   for (const [line, script = "", rest = ""] of calls) {
     expect(scripts, line).toHaveProperty([script]);
+    const args = rest.split(/\s+/).filter((word) => !["", "--"].includes(word));
+    if (script === "test:soak") {
+      const { names, vitest: unknown } = readArguments(args);
+      expect(unknown, line).toEqual([]);
+      expect(() => selectByNames(packageRoot, names), line).not.toThrow();
+      continue;
+    }
     const options = [...rest.matchAll(/ --([\w-]+)/g)].map(([, name]) => name);
     const command = allCommands[script];
-    const words = positionalsOf(rest.split(/\s+/).filter((word) => !["", "--"].includes(word)));
+    const words = positionalsOf(args);
     const usage = command && findUsage(usagesOf(script, command), words);
     if (command !== undefined) expect(usage, line).toBeDefined();
     expect(usage?.options ?? [], line).toEqual(expect.arrayContaining(options));
