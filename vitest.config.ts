@@ -100,7 +100,7 @@ export default defineConfig({
           ...onCluster,
         },
       },
-      { test: { name: "changes", include: changeStories, ...onCluster, testTimeout: 900_000, hookTimeout: 900_000 } },
+      { test: { name: "changes", include: changeStories, ...onCluster } },
       { test: { name: "end", include: lastStory, ...onCluster } },
       {
         test: {

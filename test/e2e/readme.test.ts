@@ -1,6 +1,6 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { dockerHost } from "../../src/local/tools.ts";
 import { packageRoot } from "../../src/system/paths.ts";
 import { blockWith } from "../support/code-blocks.ts";
@@ -23,6 +23,7 @@ const edit = (values: Record<string, unknown>) => hello.write({ [stackFile]: wit
 const inPod = (line: string) => kubectl(["exec", "-n", "hello-dev", "deploy/hello", "--", "sh", "-c", line]);
 const volume = { mountPath: "/data", storageGiB: 1 };
 
+vi.setConfig({ testTimeout: 900_000, hookTimeout: 900_000 });
 stopAtFirstFailure();
 
 beforeAll(async () => {

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { existingHosts, stopHost } from "../../src/local/hosts.ts";
 import { stopAtFirstFailure } from "./support/story.ts";
 import { readStart, succeed } from "./support/quorum.ts";
@@ -18,6 +18,7 @@ const expectOrders = (count: number) =>
 // Stack dev is only kept if it ran before the tests, and two cores cannot run both.
 const stopped = readStart().wasRunning ? existingHosts() : [];
 
+vi.setConfig({ testTimeout: 900_000, hookTimeout: 900_000 });
 stopAtFirstFailure();
 beforeEach(({ onTestFailed }) =>
   onTestFailed(async () => {
