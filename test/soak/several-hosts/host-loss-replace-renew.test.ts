@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   behindBalancer,
   failoverMillis,
@@ -11,6 +11,7 @@ import {
 } from "../../e2e/support/host-loss.ts";
 import { OwnHosts } from "../../e2e/support/own-hosts.ts";
 import { eventually } from "../../e2e/support/quorum.ts";
+import { stopAtFirstFailure } from "../../e2e/support/story.ts";
 
 const say = (line: string) => process.stderr.write(`${line}\n`);
 
@@ -25,9 +26,7 @@ describe("three hosts under constant writes through their virtual IP address", (
     await own.up();
   });
   afterAll(async () => own.remove());
-  let broken = false;
-  beforeEach(({ skip }) => skip(broken, "the story before left no three healthy members"));
-  afterEach(({ task }) => void (broken ||= task.result?.state === "fail"));
+  stopAtFirstFailure();
 
   const healthy = (count: number) =>
     eventually(`${count} healthy members`, 180, async () => {

@@ -15,6 +15,7 @@ import { eventually, succeed } from "../../e2e/support/quorum.ts";
 import { currentVersion, hostsOfPrevious, ofRelease } from "../support/release-hosts.ts";
 import { lonePrometheus } from "../support/small-sections.ts";
 import type { ConstantWriter } from "../../e2e/support/writer.ts";
+import { stopAtFirstFailure } from "../../e2e/support/story.ts";
 
 const say = (line: string) => process.stderr.write(`${line}\n`);
 
@@ -142,13 +143,11 @@ describe("a year of a three-host control plane behind a firewall", () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  let broken = false;
-  beforeEach(({ skip }) => {
-    skip(broken, "the chapter before failed");
+  stopAtFirstFailure();
+  beforeEach(() => {
     startedAt = writer.now();
   });
   afterEach(({ task }) => {
-    broken ||= task.result?.state === "fail";
     const [minutes, gap] = [(writer.now() - startedAt) / 60_000, writer.longestGap(startedAt)];
     say(`${task.name}: ${minutes.toFixed(1)} min, at most ${(gap.millis / 1000).toFixed(1)} s without a write`);
   });
