@@ -4,7 +4,7 @@ import { localRelease } from "../../../../src/local/local-kubernetes.ts";
 import { runsPackaged, type ToolchainPartName } from "../../../../src/local/toolchain/index.ts";
 import { file } from "./internet.ts";
 
-// This is all that a test server gets differently from a user's. A difference can hide an outage, so add none to make a test pass.
+// A difference from a user's server can hide an outage, so add none to make a test pass. `prod-stack.ts` also adapts Pulumi.prod.yaml.
 
 /** The keys that the tests set in the file that `init` wrote. */
 export const stackDifferences = (): Record<string, unknown> => ({
