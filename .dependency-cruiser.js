@@ -12,6 +12,7 @@ const layers = [
   "src/program",
   "src/engine",
   "src/import",
+  "src/operations",
   "src/cli",
 ];
 
@@ -38,10 +39,10 @@ export default {
     {
       name: "no-cycle-of-directories",
       comment:
-        "Directories below src/plan/, src/engine/ or src/import/ that import each other: move the shared code to the lower one.",
+        "Directories below src/plan/, src/engine/, src/import/ or src/operations/ that import each other: move the shared code to the lower one.",
       severity: "error",
       scope: "folder",
-      from: { path: "^src/(plan|engine|import)/" },
+      from: { path: "^src/(plan|engine|import|operations)/" },
       to: { circular: true },
     },
     {

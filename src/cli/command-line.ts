@@ -8,7 +8,7 @@ import { refuseConsumedByNpm } from "./options/consumed-by-npm.ts";
 import { packageRoot } from "../system/paths.ts";
 import { paint } from "../system/terminal.ts";
 import { interrupt } from "../system/process.ts";
-import { enterProject } from "./options/user-path.ts";
+import { enterProject } from "../system/user-path.ts";
 
 type Commands = Readonly<Record<string, Command>>;
 

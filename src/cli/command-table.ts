@@ -364,7 +364,7 @@ export const commands: Readonly<Record<string, Command>> = {
     arguments: ["argocd|flux|kubectl|quorum"],
     options: [...cluster, "engine", "existing", "show", "yes"],
     meanings: { show: { help: "only list what would change" }, yes: { help: "do not prompt" } },
-    load: async () => (await import("./gitops/handover.ts")).handover,
+    load: async () => (await import("./commands/handover.ts")).handover,
   },
   policy: {
     group: "review",
@@ -486,7 +486,7 @@ export const commands: Readonly<Record<string, Command>> = {
     group: "review",
     summary: "pin a stack's third-party images to the latest digests of their tags",
     options: stack,
-    load: async () => (await import("./images/pull.ts")).pull,
+    load: async () => (await import("./commands/pull.ts")).pull,
   },
   fill: {
     group: "operations",

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import { chooseStack, refuseAmbiguous } from "../../src/cli/options/choose-stack.ts";
 import { readOptions } from "../../src/cli/options/options.ts";
-import { createRun } from "../../src/cli/run.ts";
 import { fakeProgram } from "../support/fake-program.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
+import { createRun } from "../../src/cli/create-run.ts";
 
 afterEach(() => void vi.unstubAllEnvs());
 

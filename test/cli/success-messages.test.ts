@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { readdirSync, writeFileSync } from "node:fs";
 import { expect, test, vi } from "vitest";
 import type { Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
-import { fetchArchive } from "../../src/cli/backup/etcd-backup.ts";
+import { fetchArchive } from "../../src/operations/backup/etcd-backup.ts";
 import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
 

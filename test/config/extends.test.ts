@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { dataRulesOf } from "../../src/config/data-rules.ts";
 import { addLineNumbers, sourceOfKey } from "../../src/config/stack-lines.ts";
-import { imagesOfStack, writeDigests } from "../../src/cli/images/stack-digests.ts";
+import { imagesOfStack, writeDigests } from "../../src/operations/images/stack-digests.ts";
 import { parseValues } from "../../src/engine/stack-file/load-stack.ts";
 import {
   clusterRecord,

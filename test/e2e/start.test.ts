@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { localRelease } from "../../src/local/local-kubernetes.ts";
 import { parseReference } from "../../src/oci/reference.ts";
 import { Repository } from "../../src/oci/repository.ts";
-import { readSbom } from "../../src/cli/supply-chain/stack-images.ts";
+import { readSbom } from "../../src/operations/supply-chain/stack-images.ts";
 import { freePort } from "../support/free-port.ts";
 import { appUrl, eventually, kubectl, list, prometheusUrl, query, readStart, succeed } from "./support/quorum.ts";
 

@@ -16,7 +16,7 @@ import { FakeRegistry } from "../support/fake-registry.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
 import { putImage } from "./public-images.ts";
 import { resources } from "./translate-text.ts";
-import * as terminal from "../../src/cli/options/prompt.ts";
+import * as terminal from "../../src/system/prompt.ts";
 
 /** Images of other registries are unknown here: no test connects to one. */
 const read: typeof readImages = (expected, sources) => {

@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished, test } from "vitest";
 import { type RegistryCredentials, dockerCredentials, identityUser } from "../../src/oci/credentials.ts";
 import { parseReference, registryUrl } from "../../src/oci/reference.ts";
 import { describeBlob, manifestType, Repository } from "../../src/oci/repository.ts";
-import { attach } from "../../src/cli/supply-chain/attach.ts";
+import { attach } from "../../src/operations/supply-chain/attach.ts";
 import { FakeRegistry, identityToken, user } from "../support/fake-registry.ts";
 import { failureOf } from "../support/failure.ts";
 import { fakeProgram } from "../support/fake-program.ts";

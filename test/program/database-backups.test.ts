@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
 import { parseConfig } from "../../src/config/parse.ts";
-import { sourcesOf } from "../../src/cli/backup/volume-backups.ts";
-import { volumeJob } from "../../src/cli/backup/volume-jobs.ts";
+import { sourcesOf } from "../../src/operations/backup/volume-backups.ts";
+import { volumeJob } from "../../src/operations/backup/volume-jobs.ts";
 import { type VolumeBackupPlan, volumeBackups } from "../../src/plan/platform/index.ts";
 import { backupNotes } from "../../src/plan/workloads/index.ts";
 import { checkPolicy } from "../../policy/check-policy.ts";

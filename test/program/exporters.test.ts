@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { usesSecret } from "../../src/cli/backup/secret-usage.ts";
+import { usesSecret } from "../../src/operations/backup/secret-usage.ts";
 import { parseConfig } from "../../src/config/parse.ts";
 import { templateOf } from "../../src/engine/kubernetes/live-fields.ts";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { deployTimeoutSeconds } from "../../src/cli/options/deploy-timeout.ts";
+import { deployTimeoutSeconds } from "../../src/operations/stack/deploy-timeout.ts";
 import { parseConfig } from "../../src/config/parse.ts";
 import { specOf, templateOf } from "../../src/engine/kubernetes/live-fields.ts";
 import { withShortGracePeriod } from "../../src/engine/kubernetes/termination.ts";

@@ -1,6 +1,6 @@
 import { planControlPlane } from "../../src/plan/control-plane/index.ts";
 import type { HostSettings, KubeadmSettings } from "../../src/plan/control-plane/layout/index.ts";
-import type { Log } from "../../src/cli/output.ts";
+import type { Log } from "../../src/system/output.ts";
 import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
 import { behindBalancer } from "../../test/e2e/support/host-loss.ts";
 import { type OwnHosts, type OwnHostsOptions, withOwnHosts } from "../../test/e2e/support/own-hosts.ts";

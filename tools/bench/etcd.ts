@@ -7,7 +7,7 @@ import { backup } from "../../components/programs/etcd-care/backup.mjs";
 import { chooseArchive, drill, sourceOf } from "../../components/programs/etcd-care/drill.mjs";
 import { bump, etcdClient, scratchEtcd } from "../../components/programs/etcd-care/etcd.mjs";
 import { archivesOf, openStore } from "../../components/programs/etcd-care/store.mjs";
-import type { Log } from "../../src/cli/output.ts";
+import type { Log } from "../../src/system/output.ts";
 import { ensurePart } from "../../src/local/toolchain/index.ts";
 import { programs, RealEtcd } from "../../test/components/programs/etcd-care/real-etcd.ts";
 import { freePort } from "../../test/support/free-port.ts";

@@ -3,7 +3,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Log } from "../../src/cli/output.ts";
+import type { Log } from "../../src/system/output.ts";
 import { buildPackage } from "../package/build-package.ts";
 import { run } from "../../src/system/run.ts";
 import { root } from "./bench-paths.ts";

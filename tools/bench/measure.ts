@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { Log } from "../../src/cli/output.ts";
+import type { Log } from "../../src/system/output.ts";
 import { lastLines, type ProcessResult, runProcess } from "../../src/system/process.ts";
 import { benchDir, launcher, root } from "./bench-paths.ts";
 

@@ -3,7 +3,7 @@ import { refuseForeignBridge } from "../../src/local/network.ts";
 import { type OwnHosts, withOwnHosts } from "../../test/e2e/support/own-hosts.ts";
 import { declared, Msgd, pay, PayChain, paySections, times } from "../../test/soak/support/pay-chain.ts";
 import { mapValues } from "../../src/plan/util/index.ts";
-import type { Log } from "../../src/cli/output.ts";
+import type { Log } from "../../src/system/output.ts";
 import { containersOf, cpuSeconds } from "./container-cpu.ts";
 import { putLoad } from "./load.ts";
 import { type BenchOptions, median, quantile } from "./measure.ts";

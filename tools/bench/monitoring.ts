@@ -3,7 +3,7 @@ import { join, relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { stringify } from "yaml";
 import { sizeOf } from "../../src/plan/monitoring/sizing/index.ts";
-import type { Log } from "../../src/cli/output.ts";
+import type { Log } from "../../src/system/output.ts";
 import { toolPath } from "../../src/local/tools.ts";
 import { refuseWithoutCluster } from "./local-cluster-times.ts";
 import { type BenchOptions, median, quorum, runCommand } from "./measure.ts";

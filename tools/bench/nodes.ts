@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse, stringify } from "yaml";
 import { parts, ports } from "../../src/plan/catalog/index.ts";
-import type { Log } from "../../src/cli/output.ts";
+import type { Log } from "../../src/system/output.ts";
 import { refuseForeignBridge } from "../../src/local/network.ts";
 import { registryPort } from "../../src/local/local-registry.ts";
 import { binaryPath } from "../../src/local/toolchain/index.ts";

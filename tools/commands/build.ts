@@ -4,8 +4,8 @@ import { list } from "../../src/plan/util/index.ts";
 import { packageRoot } from "../../src/system/paths.ts";
 import { run } from "../../src/system/run.ts";
 import { readOptions, readWords } from "../../src/cli/options/options.ts";
-import { resolveUserPath } from "../../src/cli/options/user-path.ts";
-import { printLine } from "../../src/cli/output.ts";
+import { resolveUserPath } from "../../src/system/user-path.ts";
+import { printLine } from "../../src/system/output.ts";
 import { maintainerCommands } from "../command-table.ts";
 import { checkDestination, installPackage } from "../package/install.ts";
 

@@ -1,7 +1,7 @@
 import { checkSteps, runStep } from "../check-steps.ts";
 import { allowCompiling } from "../../src/local/toolchain/index.ts";
 import { count } from "../../src/plan/util/index.ts";
-import { printLine } from "../../src/cli/output.ts";
+import { printLine } from "../../src/system/output.ts";
 
 /**
  * `npm run check`: runs the checks of a pull request; the workflow runs the same steps by name. With names, it only

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { dirname, join } from "node:path";
 import { packageRoot } from "../../src/system/paths.ts";
 import { readOptions } from "../../src/cli/options/options.ts";
-import { printLine } from "../../src/cli/output.ts";
+import { printLine } from "../../src/system/output.ts";
 import { maintainerCommands } from "../command-table.ts";
 
 /** `npm run docs`: generates the documentation of the schema and the docstrings; with `--check` it only reports what is out of date. */

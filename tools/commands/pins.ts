@@ -1,7 +1,7 @@
 import { istioRepository } from "../../components/mesh/istio-charts.ts";
 import { readOptions } from "../../src/cli/options/options.ts";
 import { maintainerCommands } from "../command-table.ts";
-import { printLine } from "../../src/cli/output.ts";
+import { printLine } from "../../src/system/output.ts";
 import { imageCatalog } from "../../src/config/catalog.ts";
 import {
   istioRelease,

@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { packageRoot } from "../../src/system/paths.ts";
 import { Browser } from "../docs/browser.ts";
-import { printLine } from "../../src/cli/output.ts";
+import { printLine } from "../../src/system/output.ts";
 
 /** Small enough for GitHub to show immediately, even on a slow connection. */
 const maxBytes = 150 * 1024;

@@ -1,6 +1,6 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
-import { printToStderr } from "../../src/cli/output.ts";
+import { printToStderr } from "../../src/system/output.ts";
 import { pageSources } from "../../src/plan/monitoring/index.ts";
 import { builtPage } from "../../src/program/dashboards-page.ts";
 

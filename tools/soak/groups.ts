@@ -35,7 +35,10 @@ const under = (directory: string, names: string): string[] => names.split(" ").m
 
 const controlPlane = [
   ...under("components", "control-plane/ programs/hosts/ programs/etcd-care/"),
-  ...under("src", "plan/control-plane/ cli/control-plane/ cli/commands/control-plane engine/hosts/"),
+  ...under(
+    "src",
+    "plan/control-plane/ operations/control-plane/ operations/hosts/ cli/commands/control-plane engine/hosts/",
+  ),
   ...under("src/program", "etcd-jobs host-step-args"),
   ...under("src/config/schema", "control-plane cluster-network etcd-jobs"),
   ...under("src/local/toolchain", "kubernetes etcd coredns"),
@@ -83,7 +86,7 @@ const table = {
     paths: [
       ...ingress,
       ...["data/rules/", "components/programs/etcd-care/", "tools/package/", "Pulumi.prod.yaml"],
-      ...under("src", "config/ cli/diff/ cli/gitops/ engine/hosts/ engine/pulumi-cli/ local/toolchain/traefik/"),
+      ...under("src", "config/ cli/diff/ operations/gitops/ engine/hosts/ engine/pulumi-cli/ local/toolchain/traefik/"),
       ...under("src/plan", "control-plane/ delivery/ monitoring/scrape/ platform/load-balancer"),
     ],
   },
@@ -96,7 +99,8 @@ const table = {
         "src",
         "config/ engine/ plan/delivery/ plan/jobs/ plan/workloads/ local/toolchain/pulumi local/toolchain/kustomize",
       ),
-      ...under("src/cli", "ci/ environments/ gitops/ init/workflows releases/ secrets/"),
+      ...under("src/cli", "ci/ environments/ init/workflows"),
+      ...under("src/operations", "deploy/ gitops/ records/ releases/ secrets/ stack/"),
       ...["policy/", ".github/workflows/reusable-", "package.json", "package-lock.json"],
     ],
   },
@@ -109,7 +113,8 @@ const table = {
         "src",
         "local/ oci/ roots/ engine/images/ import/project/ plan/images/ plan/platform/registry system/proxy",
       ),
-      ...under("src/cli", "images/ init/ launch supply-chain/"),
+      ...under("src/cli", "init/ launch"),
+      ...under("src/operations", "images/ supply-chain/"),
       ...under("src/cli/commands", "build-image init inspect local start supply-chain"),
       ...under("components", "image/ platform/registry"),
       ...[
@@ -130,7 +135,10 @@ const table = {
     buildsAhead: { programs: [...previousRelease, "pebble", "versitygw"], images: ["flannel"], imagesOf: "prod" },
     paths: [
       ...under("components", "compat/ programs/etcd-care/ programs/hosts/"),
-      ...under("src", "config/aliases config/schema/editions engine/inventory/ cli/releases/"),
+      ...under(
+        "src",
+        "config/aliases config/schema/editions engine/inventory/ operations/records/ operations/releases/",
+      ),
       "data/images.yaml",
     ],
   },
@@ -158,7 +166,10 @@ const table = {
       "src/local/toolchain/kube-network-policies/",
       ...under("components", "workload/ jobs/"),
       ...under("components/platform", "access admission chart manifests quotas rbac security-baseline"),
-      ...under("src", "import/ engine/diagnosis/ engine/rollout/ cli/app/ cli/jobs/ cli/running/ program/manifest"),
+      ...under(
+        "src",
+        "import/ engine/diagnosis/ engine/rollout/ cli/app/ operations/jobs/ operations/pods/ cli/running/ program/manifest",
+      ),
       ...under("src/plan", "jobs/ manifests/ security/ services/ workloads/"),
       ...under("src/cli/commands", "exec fill job logs new open restart run status"),
       ...under("src/config/schema", "containers jobs manifests pod security services"),
@@ -171,7 +182,8 @@ const table = {
       ...under("components/programs", "databases/ volume- find-sqlite copy-secrets generate-secrets"),
       ...under("components/platform", "backup-pods data generated-secrets local-path secret- volume-"),
       ...under("src/plan/platform", "claims database-dumps generated-secrets secret-store storage-checks volume-"),
-      ...under("src/cli", "backup/ secrets/ commands/backup commands/fill commands/secret"),
+      ...under("src/cli", "commands/backup commands/fill commands/secret"),
+      ...under("src/operations", "backup/ secrets/ records/store deploy/set-secrets"),
       ...under("src", "config/schema/storage engine/inventory/ plan/images/databases plan/workloads/ program/backups"),
     ],
   },
@@ -207,7 +219,8 @@ const table = {
     paths: [
       ...controlPlane,
       "src/config/schema/hardening",
-      ...under("src/cli", "backup/ bundle/ commands/bundle commands/plan"),
+      "src/operations/backup/",
+      ...under("src/cli", "bundle/ commands/bundle commands/plan"),
     ],
   },
   "several-hosts": {
@@ -223,7 +236,8 @@ const table = {
     paths: [
       ...controlPlane,
       ...ingress,
-      ...under("src/cli", "certificates dns-records hold-orders images/cluster-images init/"),
+      ...["src/cli/init/", "src/operations/images/cluster-images"],
+      ...under("src/operations/deploy", "certificates check-capacity dns-records hold-orders unchanged-hosts"),
       ...under("src", "plan/capacity/ plan/platform/registry program/cluster-registry"),
       ...under("src/config", "acme cluster-registry image-collection"),
       ...["components/platform/registry", "data/images.yaml", "Pulumi.prod.yaml"],

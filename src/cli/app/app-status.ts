@@ -9,10 +9,10 @@ import { runningPodOf, selects } from "../../engine/kubernetes/workload-pods.ts"
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { unfinishedRestoreLines } from "../../plan/workloads/index.ts";
 import { mapLimited } from "../../system/concurrency.ts";
-import { allKinds, type LiveMember, type Member, readMembers } from "./live-app.ts";
+import { allKinds, type LiveMember, type Member, readMembers } from "../../operations/pods/live-app.ts";
 import { editedPaths } from "../../engine/inventory/kubectl-fields.ts";
 import { shortPath } from "../../engine/runtime/object-diff.ts";
-import type { Outline, OutlinedMember } from "../running/outline.ts";
+import type { Outline, OutlinedMember } from "../../operations/records/outline.ts";
 import { downNodes, strandedLines } from "./down-nodes.ts";
 
 /** A row of `status`, and an item of its JSON. */

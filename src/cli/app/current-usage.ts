@@ -1,6 +1,6 @@
 import { getPermitted, type KubectlCaller } from "../../engine/kubernetes/read-objects.ts";
 import { parseQuantity } from "../../plan/objects/index.ts";
-import type { Member } from "./live-app.ts";
+import type { Member } from "../../operations/pods/live-app.ts";
 import { isFailedRequest } from "../../engine/kubernetes/kubectl.ts";
 
 /** The highest current use among the pods of a service. */

@@ -1,7 +1,7 @@
 import { refuseUnfinishedRestores } from "../../engine/inventory/data-guards.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { type Options, readWords } from "../options/options.ts";
-import { type LiveMember, readMembers, selectMembers } from "./live-app.ts";
+import { type LiveMember, readMembers, selectMembers } from "../../operations/pods/live-app.ts";
 import { list } from "../../plan/util/index.ts";
 import { openRunningStack } from "../running/open-running.ts";
 import { shareReads } from "../../system/read-proxy.ts";

@@ -1,7 +1,7 @@
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { numberOf } from "../../plan/mesh/routes/index.ts";
 import { type PrometheusEndpoint, readPrometheus } from "../../program/cluster/prometheus-query.ts";
-import type { OutlinedMember } from "../running/outline.ts";
+import type { OutlinedMember } from "../../operations/records/outline.ts";
 
 /** What Prometheus knows about a service. */
 export interface ServiceMetrics {

@@ -3,7 +3,7 @@ import { list, planTable } from "../../plan/util/index.ts";
 import type { WorkloadStatus } from "./app-status.ts";
 import type { CurrentUsage } from "./current-usage.ts";
 import type { ServiceMetrics } from "./service-metrics.ts";
-import { releaseLine, type ReleaseSummary } from "../releases/latest-release.ts";
+import { releaseLine, type ReleaseSummary } from "../../operations/releases/latest-release.ts";
 import { paint } from "../../system/terminal.ts";
 
 /** What `status` shows; with --json, its output. */

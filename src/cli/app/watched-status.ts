@@ -8,8 +8,8 @@ import { lines, parseJson, shellText } from "../../plan/util/index.ts";
 import { type PrometheusEndpoint, readPrometheus } from "../../program/cluster/prometheus-query.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { lastLines } from "../../system/process.ts";
-import { type Member, readMembers } from "./live-app.ts";
-import type { OutlinedMember } from "../running/outline.ts";
+import { type Member, readMembers } from "../../operations/pods/live-app.ts";
+import type { OutlinedMember } from "../../operations/records/outline.ts";
 
 /** What `activity` of components/programs/databases/postgres-activity.sh prints. */
 interface Activity {

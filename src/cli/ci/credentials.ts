@@ -8,12 +8,13 @@ import { ciAccountObjects, type CiPurpose } from "../../plan/security/index.ts";
 import { contentHash, list, listOf, mapOf, parseJson, valueAt } from "../../plan/util/index.ts";
 import { writePrivate } from "../../system/files.ts";
 import { pause } from "../../system/process.ts";
-import { openOwnStack } from "../open-cluster.ts";
-import { openSession } from "../open-engine.ts";
+import { openSession } from "../../operations/stack/open-engine.ts";
 import { readWords } from "../options/options.ts";
-import { createRun, type Run } from "../run.ts";
+import type { Run } from "../../operations/stack/run.ts";
 import { ciAccountName } from "../../engine/kubernetes/ci-kubeconfig.ts";
-import { openIfDeployed } from "../releases/deployed-cluster.ts";
+import { createRun } from "../create-run.ts";
+import { reachCluster } from "../../operations/stack/reach-cluster.ts";
+import { openStackCluster } from "../../operations/stack/open-cluster.ts";
 
 const accountLabel = "quorum.dev/ci-account";
 const accountKinds = [
@@ -35,8 +36,8 @@ export async function credentials(argv: string[]): Promise<number> {
   const run = createRun(options);
   const stack = run.stack.name;
   const undeployed = `stack ${stack} is not deployed yet; run npx quorum up --stack ${stack} once with your own account`;
-  if ((await openIfDeployed(run)) === undefined) throw new Error(undeployed);
-  const { config, kubectl } = await openOwnStack(run.stack);
+  if (!(await reachCluster(run, { mustKnow: true }))) throw new Error(undeployed);
+  const { config, kubectl } = await openStackCluster(run.stack, { mustOwn: true });
   if (config.owner === undefined) throw new Error(undeployed);
   const name = ciAccountName(purpose, stack, config.owner);
   const labels = { [accountLabel]: labelValueOf(name) };

@@ -9,10 +9,10 @@ import { inTemporaryDirectory } from "../../system/files.ts";
 import { stackNameOf } from "../options/choose-stack.ts";
 import { optionTable } from "../options/option-table.ts";
 import { readWords } from "../options/options.ts";
-import { canPrompt } from "../options/prompt.ts";
-import { resolveUserPath } from "../options/user-path.ts";
-import { printLine } from "../output.ts";
-import { buildSettings, refuseOtherBuilds } from "../releases/build-settings.ts";
+import { canPrompt } from "../../system/prompt.ts";
+import { resolveUserPath } from "../../system/user-path.ts";
+import { printLine } from "../../system/output.ts";
+import { buildSettings, refuseOtherBuilds } from "../../operations/releases/build-settings.ts";
 import { flagsOf, runQuorum, stacksOf } from "./run-quorum.ts";
 import { requireOutsideRegistry } from "../../plan/images/index.ts";
 

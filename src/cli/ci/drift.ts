@@ -8,10 +8,11 @@ import { withRevision } from "../diff/base.ts";
 import { launcherOf } from "../diff/render-checkout.ts";
 import { stackNameOf } from "../options/choose-stack.ts";
 import { type Options, readWords } from "../options/options.ts";
-import { printLine, printToStderr } from "../output.ts";
-import { openIfDeployed } from "../releases/deployed-cluster.ts";
-import { readReleases } from "../releases/release-store.ts";
+import { printLine, printToStderr } from "../../system/output.ts";
+import { readReleases } from "../../operations/records/release-store.ts";
 import { flagsOf, runQuorum, stacksOf } from "./run-quorum.ts";
+import { reachCluster } from "../../operations/stack/reach-cluster.ts";
+import { openStackCluster } from "../../operations/stack/open-cluster.ts";
 
 /** `npx quorum drift STACK…`: previews each stack as of the commit that it runs, as a change that waits for its approval is no drift. */
 export async function drift(argv: string[]): Promise<number> {
@@ -37,7 +38,8 @@ export async function drift(argv: string[]): Promise<number> {
 async function previewDeployed(stack: string, options: Options): Promise<number> {
   const name = stackNameOf(stack);
   const { engine } = options;
-  const opened = await openIfDeployed({ options, stack: new Stack({ stack: name }), log: printToStderr });
+  const run = { options, stack: new Stack({ stack: name }), log: printToStderr };
+  const opened = (await reachCluster(run, { mustKnow: true })) ? await openStackCluster(run.stack) : undefined;
   const releases =
     opened === undefined ? [] : await readReleases(opened.kubectl, { stack: name, owner: opened.config.owner });
   const { commit } = releases.find(({ result }) => result === "deployed") ?? {};

@@ -3,8 +3,8 @@ import { basename, join } from "node:path";
 import { readJsonFile } from "../../system/files.ts";
 import { commentLimit } from "../diff/markdown.ts";
 import { readWords } from "../options/options.ts";
-import { resolveUserPath } from "../options/user-path.ts";
-import { printLine, printToStderr } from "../output.ts";
+import { resolveUserPath } from "../../system/user-path.ts";
+import { printLine, printToStderr } from "../../system/output.ts";
 import { stacksOf } from "./run-quorum.ts";
 import { sendRequest } from "../../system/http.ts";
 

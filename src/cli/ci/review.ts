@@ -13,7 +13,7 @@ import { type ProcessResult, runProcess } from "../../system/process.ts";
 import { runGit } from "../../system/run.ts";
 import { stackNames } from "../options/choose-stack.ts";
 import { type Options, readWords } from "../options/options.ts";
-import { printLine } from "../output.ts";
+import { printLine } from "../../system/output.ts";
 import { flagsOf, runQuorum, stacksOf } from "./run-quorum.ts";
 
 /** `npx quorum review [STACK…] --base REV`: `diff` and `policy` of each stack, as Markdown. Needs no credentials. */

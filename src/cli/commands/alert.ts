@@ -2,10 +2,10 @@ import { parts } from "../../plan/catalog/index.ts";
 import { list, suggestion } from "../../plan/util/index.ts";
 import { connectToPart, partEndpoint } from "../../program/cluster/part-connection.ts";
 import { sendTestAlert } from "../app/test-alert.ts";
-import { openOwnStack } from "../open-cluster.ts";
 import { readWords } from "../options/options.ts";
-import { printLine } from "../output.ts";
-import { createRun } from "../run.ts";
+import { printLine } from "../../system/output.ts";
+import { createRun } from "../create-run.ts";
+import { openStackCluster } from "../../operations/stack/open-cluster.ts";
 
 /** A new Alertmanager sends nothing for a minute. */
 const defaultSeconds = 120;
@@ -14,7 +14,7 @@ const defaultSeconds = 120;
 export async function alert(argv: string[]): Promise<number> {
   const { words, options } = readWords("alert", argv);
   const [receiver = ""] = words;
-  const { config, kubectl } = await openOwnStack(createRun(options).stack);
+  const { config, kubectl } = await openStackCluster(createRun(options).stack, { mustOwn: true });
   const { enabled, receivers } = config.monitoring.alertmanager;
   const names = enabled ? Object.keys(receivers) : [];
   if (!names.includes(receiver)) {

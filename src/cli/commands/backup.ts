@@ -1,14 +1,19 @@
 import type { VolumeBackupPlan } from "../../plan/platform/index.ts";
 import { stackBackups } from "../../plan/workloads/index.ts";
 import { type Options, readWords } from "../options/options.ts";
-import { openOwnStack } from "../open-cluster.ts";
-import { printToStderr } from "../output.ts";
-import { createRun } from "../run.ts";
-import { restoreVolumes } from "../backup/volume-restore.ts";
-import { refuseUnfinishedClaims } from "../backup/unfinished-restore.ts";
-import { resolveUserPath } from "../options/user-path.ts";
+import { printToStderr } from "../../system/output.ts";
+import { restoreVolumes } from "../../operations/backup/volume-restore.ts";
+import { refuseUnfinishedClaims } from "../../operations/backup/unfinished-restore.ts";
+import { resolveUserPath } from "../../system/user-path.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";
-import { drillLocally, fetchArchive, keygen, listArchives, open, runTask } from "../backup/etcd-backup.ts";
+import {
+  drillLocally,
+  fetchArchive,
+  keygen,
+  listArchives,
+  open,
+  runTask,
+} from "../../operations/backup/etcd-backup.ts";
 import {
   type BackupRun,
   listBackups,
@@ -17,7 +22,9 @@ import {
   namespaceOf,
   runAll,
   volumeOf,
-} from "../backup/volume-backups.ts";
+} from "../../operations/backup/volume-backups.ts";
+import { createRun } from "../create-run.ts";
+import { openStackCluster } from "../../operations/stack/open-cluster.ts";
 
 /** `npx quorum backup list | run | check | drill | restore`: the backups of a stack's volumes. */
 export async function backup(argv: string[]): Promise<number> {
@@ -34,13 +41,13 @@ export async function backup(argv: string[]): Promise<number> {
     if (from !== undefined) return drillLocally(from, key);
     if (key !== undefined)
       printToStderr("warning: --key is ignored without --from FILE, as only a drill on this machine uses your key");
-    const run = { ...(await openOwnStack(createRun(options).stack)), options };
+    const run = { ...(await openStackCluster(createRun(options).stack, { mustOwn: true })), options };
     if (subcommand === "list etcd") return listArchives(run);
     if (subcommand === "fetch") return fetchArchive(run, archive, to);
     return runTask(run, subcommand === "run etcd" ? "backup" : "drill");
   }
   refuseOptions(target, options);
-  const { config, kubectl } = await openOwnStack(createRun(options).stack);
+  const { config, kubectl } = await openStackCluster(createRun(options).stack, { mustOwn: true });
   const all = config.backup === undefined ? [] : stackBackups(await withObjects(config));
   const backups = selectBackups(all, target === "all" || target === "" ? undefined : target);
   const run = { config, kubectl, options, namespace: namespaceOf(config, backups[0] as VolumeBackupPlan), backups };
@@ -76,7 +83,7 @@ function refuseOptions(target: string, { from, snapshot, into }: Options): void 
 }
 
 /** Restores one volume after another; a failure does not keep the others from being restored. */
-async function restore(run: BackupRun): Promise<number> {
+async function restore(run: BackupRun & { readonly options: Options }): Promise<number> {
   const {
     snapshot = "latest",
     from,

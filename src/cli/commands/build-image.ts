@@ -6,7 +6,7 @@ import { imageInputs } from "../../engine/runtime/registration.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { dockerForBuilds } from "../../local/tools.ts";
 import { readOptions } from "../options/options.ts";
-import { printLine } from "../output.ts";
+import { printLine } from "../../system/output.ts";
 
 /** `npx quorum build-image`: builds an image for the Pulumi CLI, which takes the standard output as its reference. */
 export async function buildImage(argv: string[]): Promise<number> {

@@ -1,10 +1,10 @@
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { readOptions } from "../options/options.ts";
 import { count, list } from "../../plan/util/index.ts";
-import { createRun } from "../run.ts";
-import { printLine } from "../output.ts";
+import { printLine } from "../../system/output.ts";
 import { programFile } from "../../engine/stack-file/entry-point.ts";
 import { requireOutsideRegistry } from "../../plan/images/index.ts";
+import { createRun } from "../create-run.ts";
 
 /** `npx quorum bundle`: a stack, its images included, as one file for an air-gapped cluster. */
 export async function bundle(argv: string[]): Promise<number> {

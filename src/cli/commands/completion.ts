@@ -2,7 +2,7 @@ import { commands } from "../command-table.ts";
 import { type OptionName, type OptionSpec, optionTable } from "../options/option-table.ts";
 import { readWords } from "../options/options.ts";
 import { isPath, literalsOf, usagesOf } from "../options/usages.ts";
-import { printLine } from "../output.ts";
+import { printLine } from "../../system/output.ts";
 
 /** `npx quorum completion bash | zsh`: a script that completes `quorum` and `npx quorum`, without starting either. */
 export function completion(argv: string[]): Promise<number> {

@@ -6,9 +6,9 @@ import { parseValue } from "../../config/parse.ts";
 import { sourceOfKey } from "../../config/stack-lines.ts";
 import { isMapping, mapValues } from "../../plan/util/index.ts";
 import { readOptions } from "../options/options.ts";
-import { printJson, printLine } from "../output.ts";
-import { withoutSecrets } from "../releases/release-secrets.ts";
-import { createRun } from "../run.ts";
+import { printJson, printLine } from "../../system/output.ts";
+import { withoutSecrets } from "../../operations/records/release-secrets.ts";
+import { createRun } from "../create-run.ts";
 
 /** `npx quorum config`: prints a stack's merged settings, each with the file and line that sets it. It validates nothing. */
 export function config(argv: string[]): Promise<number> {

@@ -2,19 +2,23 @@ import { endpointProblems } from "../../plan/control-plane/index.ts";
 import { refuse } from "../../plan/util/index.ts";
 import { endpointOperation, previousEndpoint, renewOperation } from "../../plan/control-plane/operations/index.ts";
 import { readWords } from "../options/options.ts";
-import { presentCluster } from "../control-plane/query-cluster.ts";
-import { printLine } from "../output.ts";
-import { executeOperation, type OperationContext, operationContext } from "../control-plane/operation-context.ts";
-import { checkRunningApp, deployRunningApp } from "../control-plane/keep-app.ts";
-import { refuseOtherStacks } from "../control-plane/other-stacks.ts";
-import { recover } from "../control-plane/recover.ts";
-import { replace } from "../control-plane/replace.ts";
-import { resize } from "../control-plane/resize.ts";
-import { restart } from "../control-plane/restart.ts";
-import { createRun } from "../run.ts";
-import { fillLocalRegistry } from "../steps.ts";
-import { upgrade } from "../control-plane/upgrade.ts";
+import { presentCluster } from "../../operations/hosts/query-cluster.ts";
+import { printLine } from "../../system/output.ts";
+import {
+  executeOperation,
+  type OperationContext,
+  operationContext,
+} from "../../operations/control-plane/operation-context.ts";
+import { checkRunningApp, deployRunningApp } from "../../operations/control-plane/keep-app.ts";
+import { refuseOtherStacks } from "../../operations/hosts/other-stacks.ts";
+import { recover } from "../../operations/control-plane/recover.ts";
+import { replace } from "../../operations/control-plane/replace.ts";
+import { resize } from "../../operations/control-plane/resize.ts";
+import { restart } from "../../operations/control-plane/restart.ts";
+import { fillLocalRegistry } from "../../operations/deploy/steps.ts";
+import { upgrade } from "../../operations/control-plane/upgrade.ts";
 import { showProgress } from "../progress/show-progress.ts";
+import { createRun } from "../create-run.ts";
 
 const operations = {
   endpoint: changeEndpoint,

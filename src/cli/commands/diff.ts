@@ -21,10 +21,10 @@ import { emptyRender, readRendered, type Rendered } from "../diff/rendered.ts";
 import { alertFacts, imageFacts, policyFacts, routeFacts } from "../diff/topics.ts";
 import { readStack, readStackSource } from "../../engine/stack-file/read-stack.ts";
 import { inTemporaryDirectory } from "../../system/files.ts";
-import { printLine, printToStderr } from "../output.ts";
+import { printLine, printToStderr } from "../../system/output.ts";
 import { programFile } from "../../engine/stack-file/entry-point.ts";
 import { paintChange } from "../../system/terminal.ts";
-import { createRun } from "../run.ts";
+import { createRun } from "../create-run.ts";
 
 /** Exit code of --exit-code if there is a difference; 1 means failure for every command. */
 const differenceExitCode = 2;

@@ -1,15 +1,16 @@
-import { guardRemoval } from "../guard-removal.ts";
-import { openEngine } from "../open-engine.ts";
-import { dataLossPrompt } from "../options/data-loss-prompt.ts";
-import { chooseCluster } from "../options/choose-cluster.ts";
+import { guardRemoval } from "../../operations/deploy/guard-removal.ts";
+import { openEngine } from "../../operations/stack/open-engine.ts";
+import { dataLossPrompt } from "../../operations/stack/data-loss-prompt.ts";
+import { chooseCluster } from "../../operations/stack/choose-cluster.ts";
 import { readOptions } from "../options/options.ts";
-import { removeReleases } from "../releases/remove-releases.ts";
+import { removeReleases } from "../../operations/releases/remove-releases.ts";
 import { showProgress } from "../progress/show-progress.ts";
-import { guardEphemeral } from "../releases/ephemeral-guard.ts";
-import { createRun, type Run, runSteps } from "../run.ts";
-import { withoutClusterSecrets } from "../secrets/kept-secrets.ts";
-import { printEngine } from "../steps.ts";
-import { printLine } from "../output.ts";
+import { guardEphemeral } from "../../operations/releases/ephemeral-guard.ts";
+import { type Run, runSteps } from "../../operations/stack/run.ts";
+import { withoutClusterSecrets } from "../../operations/secrets/kept-secrets.ts";
+import { printEngine } from "../../operations/deploy/steps.ts";
+import { printLine } from "../../system/output.ts";
+import { createRun } from "../create-run.ts";
 
 /** `npx quorum down`: deletes all objects that a stack created, except for protected and retained ones. */
 export async function down(argv: string[]): Promise<number> {

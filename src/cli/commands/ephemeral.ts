@@ -5,13 +5,14 @@ import { getMany } from "../../engine/kubernetes/read-objects.ts";
 import { attempt, planTable } from "../../plan/util/index.ts";
 import { describeFailure, Interrupted } from "../../system/errors.ts";
 import { flagsOf } from "../ci/run-quorum.ts";
-import { openStackCluster } from "../open-cluster.ts";
+import { openStackCluster } from "../../operations/stack/open-cluster.ts";
 import { readWords } from "../options/options.ts";
-import { printJson, printLine, printToStderr } from "../output.ts";
-import { timeAgo } from "../releases/history-table.ts";
-import { parseRelease, releaseNumberOf, shortCommit } from "../releases/release.ts";
-import { createRun, type Run } from "../run.ts";
+import { printJson, printLine, printToStderr } from "../../system/output.ts";
+import { timeAgo } from "../../operations/releases/history-table.ts";
+import { parseRelease, releaseNumberOf, shortCommit } from "../../operations/records/release.ts";
+import type { Run } from "../../operations/stack/run.ts";
 import { down } from "./down.ts";
+import { createRun } from "../create-run.ts";
 
 /** An ephemeral stack, by its last release. */
 interface Ephemeral {

@@ -1,5 +1,6 @@
-import { fillVolume } from "../backup/volume-fill.ts";
+import { fillVolume } from "../../operations/backup/volume-fill.ts";
 import { readWords } from "../options/options.ts";
+import { createRun } from "../create-run.ts";
 
 /** `npx quorum fill SERVICE/VOLUME SOURCE`: copies existing files into a volume of a stack. */
 export async function fill(argv: string[]): Promise<number> {
@@ -8,5 +9,5 @@ export async function fill(argv: string[]): Promise<number> {
   const [service = "", volume, ...directories] = target.split("/").filter((part) => part !== "");
   if (volume === undefined || directories.includes(".."))
     throw new Error(`"${target}" is not a volume; name it as SERVICE/VOLUME, such as: fill db/data ./postgres`);
-  return fillVolume({ service, volume, directory: directories.join("/") }, source, options);
+  return fillVolume(createRun(options), { service, volume, directory: directories.join("/") }, source);
 }

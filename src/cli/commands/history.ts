@@ -3,12 +3,12 @@ import { toolTitles } from "../../plan/delivery/index.ts";
 import type { DeliveryTool } from "../../plan/enums/index.ts";
 import { list, planTable } from "../../plan/util/index.ts";
 import { type Options, readOptions } from "../options/options.ts";
-import { printLine, printToStderr } from "../output.ts";
-import { manifestsLocation, readManifestCommits } from "../releases/git-history.ts";
-import { changesOf, historyTable, timeAgo } from "../releases/history-table.ts";
-import { readReleases } from "../releases/release-store.ts";
-import { parseRelease, shortCommit } from "../releases/release.ts";
-import { findUnrecordedImages } from "../releases/running-release.ts";
+import { printLine, printToStderr } from "../../system/output.ts";
+import { manifestsLocation, readManifestCommits } from "../../operations/releases/git-history.ts";
+import { changesOf, historyTable, timeAgo } from "../../operations/releases/history-table.ts";
+import { readReleases } from "../../operations/records/release-store.ts";
+import { parseRelease, shortCommit } from "../../operations/records/release.ts";
+import { findUnrecordedImages } from "../../operations/records/running-release.ts";
 import { findRunningStack } from "../running/open-running.ts";
 import { shareReads } from "../../system/read-proxy.ts";
 

@@ -24,8 +24,8 @@ import { writeProject } from "../init/project-files.ts";
 import { checkServerOptions } from "../init/read-servers.ts";
 import { writeWorkflows } from "../init/workflows.ts";
 import { type Options, readWords } from "../options/options.ts";
-import { workingDirectory } from "../options/user-path.ts";
-import { printLine } from "../output.ts";
+import { workingDirectory } from "../../system/user-path.ts";
+import { printLine } from "../../system/output.ts";
 
 /** `npx quorum init`: makes the working directory a project, and runs `new` in it. It keeps what exists, so it can be repeated. */
 export async function init(argv: string[]): Promise<number> {

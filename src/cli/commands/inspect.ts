@@ -11,9 +11,9 @@ import { stackAccess } from "../../engine/kubernetes/cluster-access.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { clusterRecord } from "../../engine/stack-file/read-stack.ts";
-import { type Log, printLine } from "../output.ts";
-import { createRun } from "../run.ts";
+import { type Log, printLine } from "../../system/output.ts";
 import { isForbidden } from "../../system/kubectl-errors.ts";
+import { createRun } from "../create-run.ts";
 
 /** Keys of the stack file that set a recorded property, for clusters that do not show it. */
 const stackKeyOf: Readonly<Record<string, string>> = {

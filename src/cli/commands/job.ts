@@ -1,21 +1,22 @@
 import type { Config } from "../../config/parse.ts";
 import { namespaceRoleOf } from "../../plan/calls/index.ts";
 import { valueAt } from "../../plan/util/index.ts";
-import { refuseUnfinishedClaims } from "../backup/unfinished-restore.ts";
-import { listJobs } from "../jobs/job-list.ts";
-import { runJob } from "../jobs/job-runs.ts";
-import type { JobRun } from "../jobs/live-runs.ts";
-import { openOwnStack } from "../open-cluster.ts";
-import { createRun } from "../run.ts";
+import { refuseUnfinishedClaims } from "../../operations/backup/unfinished-restore.ts";
+import { listJobs } from "../../operations/jobs/job-list.ts";
+import { runJob } from "../../operations/jobs/job-runs.ts";
+import type { JobRun } from "../../operations/jobs/live-runs.ts";
 import { readWords } from "../options/options.ts";
-import { printLine } from "../output.ts";
+import { printLine } from "../../system/output.ts";
+import { createRun } from "../create-run.ts";
+import { openStackCluster } from "../../operations/stack/open-cluster.ts";
+import { showProgress } from "../progress/show-progress.ts";
 
 /** `npx quorum job list | run NAME`: the jobs of a stack. */
 export async function job(argv: string[]): Promise<number> {
   const { subcommand, words, options } = readWords("job", argv);
   const [target = ""] = words;
   const command = createRun(options);
-  const { config, kubectl } = await openOwnStack(command.stack);
+  const { config, kubectl } = await openStackCluster(command.stack, { mustOwn: true });
   const run: JobRun = {
     kubectl,
     jobs: config.jobs,
@@ -30,7 +31,9 @@ export async function job(argv: string[]): Promise<number> {
   }
   await refuseUnfinishedClaims(kubectl, config, options.stack, claimsOf(config, target));
   return runJob(run, target, async (failed) =>
-    (await import("../jobs/deploy-job.ts")).deployChangedJob(command, kubectl, target, failed),
+    (await import("../../operations/deploy/deploy-job.ts")).deployChangedJob(command, kubectl, target, failed, () =>
+      showProgress(options),
+    ),
   );
 }
 

@@ -2,13 +2,13 @@ import { keptLines } from "../../engine/diagnosis/job-failure.ts";
 import { isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { interrupt } from "../../system/process.ts";
-import { followMembers, linePrinter } from "../app/follow-logs.ts";
-import { type LiveMember, type Member, readMembers, selectMembers } from "../app/live-app.ts";
-import { type LogLine, PodLogs } from "../app/pod-logs.ts";
+import { followMembers, linePrinter } from "../../operations/pods/follow-logs.ts";
+import { type LiveMember, type Member, readMembers, selectMembers } from "../../operations/pods/live-app.ts";
+import { type LogLine, PodLogs } from "../../operations/pods/pod-logs.ts";
 import { readWords } from "../options/options.ts";
-import { printLine, printToStderr } from "../output.ts";
+import { printLine, printToStderr } from "../../system/output.ts";
 import { openRunningStack } from "../running/open-running.ts";
-import type { Outline } from "../running/outline.ts";
+import type { Outline } from "../../operations/records/outline.ts";
 import { shareReads } from "../../system/read-proxy.ts";
 
 const defaultTail = 100;
@@ -59,7 +59,7 @@ async function storedLines(
   members: readonly LiveMember[],
   since: Date,
 ): Promise<LogLine[]> {
-  const { readDeletedPods } = await import("../app/stored-logs.ts");
+  const { readDeletedPods } = await import("../../operations/pods/stored-logs.ts");
   return readDeletedPods(kubectl, { ...store, warn }, members, since).catch((error: unknown) => {
     if (error instanceof Interrupted) throw error;
     warn(`the lines of deleted pods are missing, as the log store is unavailable: ${(error as Error).message}`);

@@ -13,9 +13,9 @@ import { pathFrom } from "../../system/files.ts";
 import { extendedStack, extendStack } from "../environments/extend-stack.ts";
 import { checkServerOptions, readServers } from "../init/read-servers.ts";
 import { type Options, readOptions, readWords } from "../options/options.ts";
-import { canPrompt, prompt } from "../options/prompt.ts";
-import { resolveUserPath, workingDirectory } from "../options/user-path.ts";
-import { printLine } from "../output.ts";
+import { canPrompt, prompt } from "../../system/prompt.ts";
+import { resolveUserPath, workingDirectory } from "../../system/user-path.ts";
+import { printLine } from "../../system/output.ts";
 import { inspectStack } from "./inspect.ts";
 import { stackFile } from "../../config/stack-paths.ts";
 

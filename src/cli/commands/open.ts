@@ -4,8 +4,8 @@ import { Interrupted } from "../../system/errors.ts";
 import { type Forward, forwardPort } from "../../system/port-forward.ts";
 import { pause } from "../../system/process.ts";
 import { readWords } from "../options/options.ts";
-import { printLine, printToStderr } from "../output.ts";
-import { signInHint, stackFlags } from "../sign-in-hint.ts";
+import { printLine, printToStderr } from "../../system/output.ts";
+import { signInHint, stackFlags } from "../../operations/stack/sign-in-hint.ts";
 import { openRunningStack } from "../running/open-running.ts";
 
 /** `npx quorum open`: forwards a local port to a service or a dashboard until Ctrl-C. */

@@ -1,13 +1,13 @@
 import type { Outputs } from "../../engine/engine.ts";
 import { didYouMean, isMapping, list, mapOf } from "../../plan/util/index.ts";
-import { engineOf, openEngine } from "../open-engine.ts";
-import { chooseCluster } from "../options/choose-cluster.ts";
+import { engineOf, openEngine } from "../../operations/stack/open-engine.ts";
+import { chooseCluster } from "../../operations/stack/choose-cluster.ts";
 import { readWords } from "../options/options.ts";
-import { outputLines, printJson, printLine, printToStderr } from "../output.ts";
-import { buildSettings } from "../releases/build-settings.ts";
-import type { Run } from "../run.ts";
-import { keepRunningSecrets } from "../secrets/kept-secrets.ts";
-import { resolveUrls } from "../steps.ts";
+import { outputLines, printJson, printLine, printToStderr } from "../../system/output.ts";
+import { buildSettings } from "../../operations/releases/build-settings.ts";
+import type { Run } from "../../operations/stack/run.ts";
+import { keepRunningSecrets } from "../../operations/secrets/kept-secrets.ts";
+import { resolveUrls } from "../../operations/deploy/steps.ts";
 import { createReleasedRun } from "../running/released-run.ts";
 
 /** `npx quorum output [NAME]`: the outputs of a stack's last `up`. */

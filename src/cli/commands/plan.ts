@@ -17,20 +17,20 @@ import type { ControlPlanePlan } from "../../plan/control-plane/layout/index.ts"
 import { refuse } from "../../plan/util/index.ts";
 import { capacityTable } from "../../plan/capacity/index.ts";
 import { hostServiceWarnings } from "../../plan/ingress/index.ts";
-import { capacityOf, reportCapacity } from "../control-plane/check-capacity.ts";
-import { queryStack, clusterJson } from "../control-plane/query-cluster.ts";
-import { stackOnHosts } from "../control-plane/stack-on-hosts.ts";
+import { capacityOf, reportCapacity } from "../../operations/deploy/check-capacity.ts";
+import { queryStack, clusterJson } from "../../operations/hosts/query-cluster.ts";
+import { stackOnHosts } from "../../operations/control-plane/stack-on-hosts.ts";
 import { missingAddonWarnings } from "../../config/missing-addons.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";
 import { withRevision } from "../diff/base.ts";
 import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
-import { writeBundle } from "../control-plane/plan-bundle.ts";
-import { formatExisting, reportExisting } from "../control-plane/existing-report.ts";
+import { writeBundle } from "../../operations/control-plane/plan-bundle.ts";
+import { formatExisting, reportExisting } from "../../operations/control-plane/existing-report.ts";
 import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
-import { printLine, printToStderr } from "../output.ts";
-import { kubectlFor } from "../open-cluster.ts";
-import { createRun } from "../run.ts";
+import { printLine, printToStderr } from "../../system/output.ts";
+import { createRun } from "../create-run.ts";
+import { openStackCluster } from "../../operations/stack/open-cluster.ts";
 
 /**
  * `npx quorum plan`: prints the plan of the stack's control plane, the effect of each failure, and the differences to the
@@ -54,7 +54,7 @@ export async function plan(argv: string[]): Promise<number> {
       throw new Error(
         `stack ${stack} uses the existing cluster of context "${context}": it has no host steps to bundle`,
       );
-    const found = await reportExisting(config, await kubectlFor(config, stack));
+    const found = await reportExisting(config, (await openStackCluster(loaded)).kubectl);
     for (const warning of clusterWarnings(config)) printToStderr(`warning: ${warning}`);
     printLine(
       json
@@ -79,7 +79,7 @@ export async function plan(argv: string[]): Promise<number> {
     const livePlan =
       response !== undefined && "value" in response ? planWithLiveMembers(planned, response.value) : planned;
     const clusterStatus = response && clusterLines(planned, response);
-    const onHosts = await stackOnHosts(config, cluster && (await kubectlFor(config, stack)));
+    const onHosts = await stackOnHosts(config, cluster && (await openStackCluster(loaded)).kubectl);
     // Charts are only rendered if they may provide something that is missing.
     const missing = missingAddonWarnings(config).length > 0 ? missingAddonWarnings(await withObjects(config)) : [];
     const run = { stack: loaded, log: printToStderr };

@@ -2,8 +2,8 @@ import { policyMarkdown, policyText } from "../../../policy/format.ts";
 import { refusals } from "../../../policy/check-policy.ts";
 import { readOptions } from "../options/options.ts";
 import { evaluateRender, policyExitCode } from "../../engine/session/enforce-policy.ts";
-import { printLine, printToStderr } from "../output.ts";
-import { createRun } from "../run.ts";
+import { printLine, printToStderr } from "../../system/output.ts";
+import { createRun } from "../create-run.ts";
 
 /** `npx quorum policy`: evaluates the policies against a stack's render. Exits with 3 if a mandatory one is violated. */
 export async function policy(argv: string[]): Promise<number> {

@@ -1,18 +1,19 @@
 import { driftLines } from "../../plan/control-plane/index.ts";
-import { checkCapacity } from "../control-plane/check-capacity.ts";
-import { queryStack, clusterJson } from "../control-plane/query-cluster.ts";
-import { appOf, resolveApp } from "../deploy-stack.ts";
-import { previewPins } from "../images/pin-tags.ts";
-import { openEngine } from "../open-engine.ts";
-import { readOptions } from "../options/options.ts";
-import { printLine, printToStderr } from "../output.ts";
+import { checkCapacity } from "../../operations/deploy/check-capacity.ts";
+import { queryStack, clusterJson } from "../../operations/hosts/query-cluster.ts";
+import { appOf, resolveApp } from "../../operations/deploy/deploy-stack.ts";
+import { previewPins } from "../../operations/images/pin-tags.ts";
+import { openEngine } from "../../operations/stack/open-engine.ts";
+import { type Options, readOptions } from "../options/options.ts";
+import { printLine, printToStderr } from "../../system/output.ts";
 import { showProgress } from "../progress/show-progress.ts";
-import { previewCheckout } from "../releases/check-checkout.ts";
-import { createRun, type Run, runSteps } from "../run.ts";
-import { chooseSecrets } from "../secrets/checkout-secrets.ts";
-import { printEngine } from "../steps.ts";
-import { skipUnchangedHosts } from "../control-plane/unchanged-hosts.ts";
+import { previewCheckout } from "../../operations/releases/check-checkout.ts";
+import { type Run, runSteps } from "../../operations/stack/run.ts";
+import { chooseSecrets } from "../../operations/secrets/checkout-secrets.ts";
+import { printEngine } from "../../operations/deploy/steps.ts";
+import { skipUnchangedHosts } from "../../operations/deploy/unchanged-hosts.ts";
 import { shareReads } from "../../system/read-proxy.ts";
+import { createRun } from "../create-run.ts";
 
 /** `npx quorum preview`: shows what `up` would change. With --json, standard output contains only one JSON document. */
 export async function preview(argv: string[]): Promise<number> {
@@ -30,7 +31,7 @@ export async function preview(argv: string[]): Promise<number> {
     previewSecrets,
     skipUnchangedHosts,
     previewCapacity,
-    printChanges,
+    (current: Run) => printChanges(current, options),
   ]);
   return 0;
 }
@@ -38,11 +39,11 @@ export async function preview(argv: string[]): Promise<number> {
 const previewCapacity = (run: Run): Promise<Run> => checkCapacity(run, "nodes");
 const previewSecrets = (run: Run): Promise<Run> => chooseSecrets(run, { mayHide: true });
 
-async function printChanges(run: Run): Promise<void> {
+async function printChanges(run: Run, options: Options): Promise<void> {
   const engine = await openEngine(run);
   const [cluster, document] = await Promise.all([
     run.offNodes === undefined ? queryStack(run.stack) : undefined,
-    engine.preview(run.options.json, run.options["expect-no-changes"]),
+    engine.preview(options.json, options["expect-no-changes"]),
   ]);
   if (document !== undefined)
     printLine(JSON.stringify({ ...document, ...(cluster && { cluster: clusterJson(cluster) }) }, null, 2));

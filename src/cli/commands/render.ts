@@ -3,9 +3,10 @@ import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { toolCluster } from "../../local/tool-clusters.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { count } from "../../plan/util/index.ts";
-import { printToStderr } from "../output.ts";
-import { createRun, type Run } from "../run.ts";
+import { printToStderr } from "../../system/output.ts";
+import type { Run } from "../../operations/stack/run.ts";
 import { programFile } from "../../engine/stack-file/entry-point.ts";
+import { createRun } from "../create-run.ts";
 
 /** `npx quorum render`: the stack as manifests, to review or to apply. */
 export async function render(argv: string[]): Promise<number> {
@@ -41,10 +42,14 @@ async function deliver(options: Options, out: string): Promise<number> {
       `--${push ? "push" : "check"} needs the tool that applies the manifests; add --for argocd, flux or kubectl, or set quorum:delivery.tool`,
     );
   const [{ deliveryWarnings }, { renderDeployable }, { contentsOf, differingFiles, writeContents }] = await Promise.all(
-    [import("../gitops/deployable-problems.ts"), import("../gitops/deployable.ts"), import("../gitops/write.ts")],
+    [
+      import("../../operations/gitops/deployable-problems.ts"),
+      import("../../operations/gitops/deployable.ts"),
+      import("../../operations/gitops/write.ts"),
+    ],
   );
   if (push) {
-    const { mirrorImages } = await import("../images/mirror-images.ts");
+    const { mirrorImages } = await import("../../operations/images/mirror-images.ts");
     await mirrorImages(run);
   }
   const deployable = await renderDeployable(run, { tool, push, out });

@@ -4,17 +4,17 @@ import { readDelivery } from "../../engine/inventory/delivered.ts";
 import { servingKinds, specOf } from "../../engine/kubernetes/live-fields.ts";
 import { waitUntilReady } from "../../engine/rollout/wait.ts";
 import { list } from "../../plan/util/index.ts";
-import { type LiveMember, membersOf, readMembers, selectMembers } from "../app/live-app.ts";
-import { openOwnStack } from "../open-cluster.ts";
+import { type LiveMember, membersOf, readMembers, selectMembers } from "../../operations/pods/live-app.ts";
 import { readWords } from "../options/options.ts";
-import { printLine } from "../output.ts";
-import { createRun } from "../run.ts";
-import { deployTimeoutSeconds } from "../options/deploy-timeout.ts";
+import { printLine } from "../../system/output.ts";
+import { deployTimeoutSeconds } from "../../operations/stack/deploy-timeout.ts";
+import { createRun } from "../create-run.ts";
+import { openStackCluster } from "../../operations/stack/open-cluster.ts";
 
 /** `npx quorum restart`: replaces the pods of services as a rollout does, and waits for the new ones. */
 export async function restart(argv: string[]): Promise<number> {
   const { words, options } = readWords("restart", argv);
-  const { config, kubectl } = await openOwnStack(createRun(options).stack);
+  const { config, kubectl } = await openStackCluster(createRun(options).stack, { mustOwn: true });
   if (words.length === 0)
     throw new Error(`the service is missing; restart takes one or more of ${list(Object.keys(config.services))}`);
   const [members, tool] = await Promise.all([

@@ -1,8 +1,8 @@
 import { basename } from "node:path";
-import { deployStack } from "../deploy-stack.ts";
+import { deployStack } from "../../operations/deploy/deploy-stack.ts";
 import { readWords } from "../options/options.ts";
 import { showProgress } from "../progress/show-progress.ts";
-import { printLine } from "../output.ts";
+import { printLine } from "../../system/output.ts";
 import { createReleasedRun } from "../running/released-run.ts";
 
 /** `quorum rollback [NUMBER]`: an `up` with the images, services and jobs of an earlier release. Builds nothing, and runs no Job. */

@@ -7,7 +7,7 @@ import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { pause } from "../../system/process.ts";
 import { maxRunSeconds, oneOffPod } from "../app/one-off-pod.ts";
 import { inputFlags, readServiceCommand, type ServiceCommand } from "../app/service-command.ts";
-import { printToStderr } from "../output.ts";
+import { printToStderr } from "../../system/output.ts";
 
 /** `npx quorum run`: runs a command, or a shell, in a new pod like those of a service. Exits with the command's code. */
 export async function run(argv: string[]): Promise<number> {

@@ -1,14 +1,14 @@
 import { refuseUnfinishedRestores } from "../../engine/inventory/data-guards.ts";
-import { readStoppedWorkloads } from "../backup/unfinished-restore.ts";
-import { listSecrets, rotateSecret, secretRunOf } from "../backup/generated-secrets.ts";
-import { openOwnStack } from "../open-cluster.ts";
-import { chooseCluster } from "../options/choose-cluster.ts";
+import { readStoppedWorkloads } from "../../operations/backup/unfinished-restore.ts";
+import { listSecrets, rotateSecret, secretRunOf } from "../../operations/backup/generated-secrets.ts";
+import { chooseCluster } from "../../operations/stack/choose-cluster.ts";
 import { readWords } from "../options/options.ts";
 import { positionalsOf } from "../options/usages.ts";
 import { showProgress } from "../progress/show-progress.ts";
-import { createRun } from "../run.ts";
-import { listValues } from "../secrets/list-secrets.ts";
-import { reachCluster } from "../secrets/stack-store.ts";
+import { listValues } from "../../operations/secrets/list-secrets.ts";
+import { createRun } from "../create-run.ts";
+import { reachCluster } from "../../operations/stack/reach-cluster.ts";
+import { openStackCluster } from "../../operations/stack/open-cluster.ts";
 
 /** `npx quorum secret`: the values that users set, and the secrets that are generated in the cluster. */
 export async function secret(argv: string[]): Promise<number> {
@@ -20,13 +20,13 @@ export async function secret(argv: string[]): Promise<number> {
     using _progress = showProgress(options);
     // Before the first `up`, images have no digests.
     const run = await chooseCluster({ ...given, stack: given.stack.with({ allowsTags: true }) });
-    if (subcommand === "set") await (await import("../secrets/set-secrets.ts")).setSecrets(run, target);
-    else await (await import("../secrets/unset-secret.ts")).unsetSecret(run, target);
+    if (subcommand === "set") await (await import("../../operations/deploy/set-secrets.ts")).setSecrets(run, target);
+    else await (await import("../../operations/secrets/unset-secret.ts")).unsetSecret(run, target);
     return 0;
   }
   const stack = given.stack.with({ allowsTags: true });
   await reachCluster({ ...given, stack });
-  const { config, kubectl } = await openOwnStack(stack);
+  const { config, kubectl } = await openStackCluster(stack, { mustOwn: true });
   // A restore gives its database the passwords that the Secrets had when it started.
   if (subcommand === "rotate") refuseUnfinishedRestores(await readStoppedWorkloads(kubectl, config, options.stack));
   const run = secretRunOf(config, kubectl, options);

@@ -10,15 +10,16 @@ import { releaseLine } from "../../local/local-kubernetes.ts";
 import { allowCompiling, announceParts, hostParts } from "../../local/toolchain/index.ts";
 import { recordFirstResponse, recordPhases } from "../../system/phases.ts";
 import { interrupt, pause } from "../../system/process.ts";
-import { type DeployHooks, deployStack } from "../deploy-stack.ts";
-import { openStackCluster } from "../open-cluster.ts";
-import { chooseCluster } from "../options/choose-cluster.ts";
+import { type DeployHooks, deployStack } from "../../operations/deploy/deploy-stack.ts";
+import { openStackCluster } from "../../operations/stack/open-cluster.ts";
+import { chooseCluster } from "../../operations/stack/choose-cluster.ts";
 import { type Options, readOptions } from "../options/options.ts";
-import { printLine } from "../output.ts";
+import { printLine } from "../../system/output.ts";
 import { showProgress } from "../progress/show-progress.ts";
-import { createRun, type Run } from "../run.ts";
-import { signInHint, stackFlags } from "../sign-in-hint.ts";
-import { hasLocalHosts } from "../steps.ts";
+import type { Run } from "../../operations/stack/run.ts";
+import { signInHint, stackFlags } from "../../operations/stack/sign-in-hint.ts";
+import { hasLocalHosts } from "../../operations/deploy/steps.ts";
+import { createRun } from "../create-run.ts";
 
 /**
  * `npx quorum start`: starts the local cluster with stack dev, or with --context deploys the stack to your own cluster. Waits until it is ready.
@@ -33,7 +34,9 @@ export async function start(argv: string[]): Promise<number> {
   const isLocal = () => hasLocalHosts({ ...run, stack: run.stack.with({ allowsTags: true }) });
   if (isLocal()) run = await chooseCluster(run);
   printNextSteps(
-    isLocal() ? await startLocalCluster(run) : await deployStack(run, { from: "checkout" }, { listsAllUrls: true }),
+    isLocal()
+      ? await startLocalCluster(run, options)
+      : await deployStack(run, { from: "checkout" }, { listsAllUrls: true }),
   );
   return 0;
 }
@@ -56,8 +59,7 @@ function printNextSteps({ outputs = {}, options, stack, log }: Run): void {
  * Creates this machine's local hosts and deploys the stack on them. If images still have to be pulled or built, the apps are deployed
  * first, and work in the meantime; otherwise everything is deployed together, and the apps are still ready before their monitoring.
  */
-async function startLocalCluster(run: Run): Promise<Run> {
-  const { options } = run;
+async function startLocalCluster(run: Run, options: Options): Promise<Run> {
   const config = run.stack.config();
   const { chooseRelease, compileVariable } = await import("../../local/choose-release.ts");
   if (options.compile === true) process.env[compileVariable] = "1";

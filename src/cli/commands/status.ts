@@ -3,13 +3,13 @@ import { Interrupted } from "../../system/errors.ts";
 import { interrupt, pause } from "../../system/process.ts";
 import { readStatus } from "../app/app-status.ts";
 import { readCurrentUsage } from "../app/current-usage.ts";
-import { selectMembers } from "../app/live-app.ts";
+import { selectMembers } from "../../operations/pods/live-app.ts";
 import { type StatusReport, statusLines } from "../app/status-report.ts";
 import { type Options, readWords } from "../options/options.ts";
-import { printLine } from "../output.ts";
-import { readLatestRelease, summaryOf } from "../releases/latest-release.ts";
+import { printLine } from "../../system/output.ts";
+import { readLatestRelease, summaryOf } from "../../operations/releases/latest-release.ts";
 import { openRunningStack } from "../running/open-running.ts";
-import type { OutlinedMember } from "../running/outline.ts";
+import type { OutlinedMember } from "../../operations/records/outline.ts";
 import type { PrometheusEndpoint } from "../../program/cluster/prometheus-query.ts";
 import { shareReads } from "../../system/read-proxy.ts";
 

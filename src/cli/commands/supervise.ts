@@ -18,11 +18,11 @@ import { describeFailure, exitCodeOf } from "../../system/errors.ts";
 import { displayTasks } from "../../system/progress.ts";
 import { reserveStdout } from "../../system/terminal.ts";
 import { addLineNumbers } from "../../config/stack-lines.ts";
-import { deployStack } from "../deploy-stack.ts";
-import { openSession } from "../open-engine.ts";
+import { deployStack } from "../../operations/deploy/deploy-stack.ts";
+import { openSession } from "../../operations/stack/open-engine.ts";
 import { readOptions } from "../options/options.ts";
-import type { Run } from "../run.ts";
-import { checkDeferredSteps, offNodesOf } from "../control-plane/unchanged-hosts.ts";
+import type { Run } from "../../operations/stack/run.ts";
+import { checkDeferredSteps, offNodesOf } from "../../operations/deploy/unchanged-hosts.ts";
 
 const send = (message: SupervisorMessage): void => void process.stdout.write(`${JSON.stringify(message)}\n`);
 const nothing = (): undefined => undefined;

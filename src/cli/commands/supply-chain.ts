@@ -1,16 +1,13 @@
 import { generateKeyPairSync } from "node:crypto";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import type { Config } from "../../config/parse.ts";
 import { type Options, readWords } from "../options/options.ts";
-import { attachedLine, attachTo, imageProblems, stackImages } from "../supply-chain/stack-images.ts";
-import { resolveUserPath } from "../options/user-path.ts";
-import { printLine } from "../output.ts";
-import { promoteImages } from "../releases/promote.ts";
-import { createRun } from "../run.ts";
+import { attachedLine, attachTo, imageProblems, stackImages } from "../../operations/supply-chain/stack-images.ts";
+import { printLine } from "../../system/output.ts";
+import { promoteImages } from "../../operations/releases/promote.ts";
 import { requireOutsideRegistry } from "../../plan/images/index.ts";
-
-/** Environment variable for the signing key's file, which keeps it off a pipeline's command lines. */
-export const signingKeyVariable = "QUORUM_SIGNING_KEY_FILE";
+import { createRun } from "../create-run.ts";
+import { signingKey } from "../../operations/supply-chain/signing-key.ts";
 
 /** `npx quorum supply-chain`: SBOMs and signatures of images. */
 export async function supplyChain(argv: string[]): Promise<number> {
@@ -40,18 +37,6 @@ function keygen({ key }: Options): Promise<number> {
   printLine(`${key} contains the private key; do not commit it. quorum:security.signatures.publicKey:`);
   printLine(publicKey.export({ type: "spki", format: "pem" }).toString().trimEnd());
   return Promise.resolve(0);
-}
-
-/** The signing key, if one is configured. @throws if the specified file does not exist */
-export function signingKey(option: string | undefined): string | undefined {
-  const path = option ?? process.env[signingKeyVariable];
-  // CI systems pass a secret itself, and an empty variable for one that is unset.
-  if (path === undefined || path === "") return process.env["QUORUM_SIGNING_KEY"] || undefined;
-  const file = resolveUserPath(path);
-  if (existsSync(file)) return readFileSync(file, "utf8");
-  throw new Error(
-    `the signing key is ${file}, but that file does not exist; set another with --key or ${signingKeyVariable}`,
-  );
 }
 
 /** The only secrets needed here are registry credentials, and `docker login` can provide those instead. */

@@ -1,15 +1,15 @@
 import { stackUrls } from "../../plan/urls/index.ts";
-import { openOwnStack } from "../open-cluster.ts";
-import { createRun } from "../run.ts";
 import { grafanaPassword, tokenMinutes, uiToken } from "../ui-token.ts";
 import { readWords } from "../options/options.ts";
-import { printLine, printToStderr } from "../output.ts";
+import { printLine, printToStderr } from "../../system/output.ts";
+import { createRun } from "../create-run.ts";
+import { openStackCluster } from "../../operations/stack/open-cluster.ts";
 
 /** `npx quorum ui token`: prints a token for the cluster's UI, or with `password` that of Grafana, only to standard output. */
 export async function ui(argv: string[]): Promise<number> {
   const { subcommand, options } = readWords("ui", argv);
   const minutes = tokenMinutes(options.duration ?? "1h");
-  const { config, kubectl } = await openOwnStack(createRun(options).stack);
+  const { config, kubectl } = await openStackCluster(createRun(options).stack, { mustOwn: true });
   if (subcommand === "password") {
     printLine(await grafanaPassword(kubectl, config));
     return 0;

@@ -1,9 +1,9 @@
-import { appOf, deployStack } from "../deploy-stack.ts";
+import { appOf, deployStack } from "../../operations/deploy/deploy-stack.ts";
 import { readOptions } from "../options/options.ts";
 import { showProgress } from "../progress/show-progress.ts";
-import { createRun } from "../run.ts";
 import { reserveStdout } from "../../system/terminal.ts";
-import { printJson, printLine } from "../output.ts";
+import { printJson, printLine } from "../../system/output.ts";
+import { createRun } from "../create-run.ts";
 
 /** `npx quorum up`: deploys a stack, and prints its outputs. */
 export async function up(argv: string[]): Promise<number> {

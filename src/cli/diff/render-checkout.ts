@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { join, relative } from "node:path";
 import { installedPackage, nearestWith, runPackageManager } from "../../system/package-manager.ts";
 import { lastLines, runProcess } from "../../system/process.ts";
-import type { Log } from "../output.ts";
+import type { Log } from "../../system/output.ts";
 import type { Checkout } from "./base.ts";
 
 /** The entry of the commands, today and in earlier releases. */

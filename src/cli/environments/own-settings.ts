@@ -16,7 +16,7 @@ import { sharesAddresses } from "../../plan/cluster/index.ts";
 import { alertSilence } from "../../plan/monitoring/rules/index.ts";
 import { platformProblems } from "../../plan/platform/index.ts";
 import { isMapping, listOf, mapOf, present, type Problem, stringsIn, valueAt } from "../../plan/util/index.ts";
-import { secretsInSections } from "../secrets/secret-keys.ts";
+import { secretsInSections } from "../../operations/records/secret-keys.ts";
 import { usesClusterRegistry } from "../../plan/images/index.ts";
 
 type Sections = Readonly<Record<string, unknown>>;

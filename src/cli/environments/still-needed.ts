@@ -7,7 +7,7 @@ import { evaluateRender } from "../../engine/session/enforce-policy.ts";
 import type { Stack } from "../../engine/stack-file/load-stack.ts";
 import { isToolContext } from "../../local/tool-clusters.ts";
 import { list, stringsIn } from "../../plan/util/index.ts";
-import { secretsOf } from "../secrets/secret-keys.ts";
+import { secretsOf } from "../../operations/records/secret-keys.ts";
 import { type Extension, type OwnSettings, placeholderRegistry, silenceOf } from "./own-settings.ts";
 
 /** Further names in a line are only counted. */

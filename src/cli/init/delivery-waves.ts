@@ -2,7 +2,7 @@ import type { Config } from "../../config/parse.ts";
 import { pageImage } from "../../plan/catalog/index.ts";
 import { usesClusterRegistry } from "../../plan/images/index.ts";
 import { attempt, list, withoutKeys } from "../../plan/util/index.ts";
-import { buildSettings, refuseOtherBuilds } from "../releases/build-settings.ts";
+import { buildSettings, refuseOtherBuilds } from "../../operations/releases/build-settings.ts";
 
 export interface DeliveredStack {
   readonly name: string;

@@ -15,11 +15,11 @@ import { type Server, serversSection } from "../../import/stack/servers.ts";
 import { planControlPlane } from "../../plan/control-plane/index.ts";
 import { InputError, oneProblem, type Problem, problemAt, refuse, valueAt } from "../../plan/util/index.ts";
 import { inTemporaryDirectory } from "../../system/files.ts";
-import { describeHost } from "../control-plane/describe-host.ts";
-import { refuseOtherStacks } from "../control-plane/other-stacks.ts";
-import { hostNeeds, refuseUnfitHosts } from "../control-plane/prepare-hosts.ts";
+import { describeHost } from "../../operations/hosts/describe-host.ts";
+import { refuseOtherStacks } from "../../operations/hosts/other-stacks.ts";
+import { hostNeeds, refuseUnfitHosts } from "../../operations/hosts/prepare-hosts.ts";
 import type { Options } from "../options/options.ts";
-import type { Log } from "../output.ts";
+import type { Log } from "../../system/output.ts";
 import { type SshTarget, sshTarget } from "./ssh-target.ts";
 
 const architectures: Readonly<Record<string, Server["architecture"]>> = { x86_64: "amd64", aarch64: "arm64" };

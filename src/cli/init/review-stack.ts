@@ -9,8 +9,8 @@ import { acmeHostnames, hostPortAddresses } from "../../plan/ingress/index.ts";
 import { isPrivateAddress, mapOf, withoutKeys } from "../../plan/util/index.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { pause } from "../../system/process.ts";
-import { capacityOf, reportCapacity } from "../control-plane/check-capacity.ts";
-import type { Log } from "../output.ts";
+import { capacityOf, reportCapacity } from "../../operations/deploy/check-capacity.ts";
+import type { Log } from "../../system/output.ts";
 
 /**
  * Checks a new stack on own servers as `up` will, and prints what its owner does next.

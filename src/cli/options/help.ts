@@ -2,7 +2,7 @@ import { join, relative } from "node:path";
 import { packageRoot } from "../../system/paths.ts";
 import { type Command, commands as userCommands, groups } from "../command-table.ts";
 import { findUsage, optionOf, synopsisOf, type Usage, usagesOf } from "./usages.ts";
-import { workingDirectory } from "./user-path.ts";
+import { workingDirectory } from "../../system/user-path.ts";
 
 type Commands = Readonly<Record<string, Command>>;
 type Row = readonly [term: string, text: string];

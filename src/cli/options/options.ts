@@ -1,13 +1,12 @@
 import { list } from "../../plan/util/index.ts";
 import { type DeliveryTool, deliveryTools } from "../../plan/enums/index.ts";
-import type { EngineName } from "../../engine/choose-engine.ts";
 import { type Command, commands } from "../command-table.ts";
-import type { ExistingChoice } from "../../engine/inventory/find-home.ts";
 import type { OptionName } from "./option-table.ts";
-import { readTarget, type Target } from "../../engine/targets.ts";
+import { readTarget } from "../../engine/targets.ts";
 import { parseArguments, type Values } from "./parse-arguments.ts";
 import { projectRoot } from "../../system/paths.ts";
 import { chooseStack, type StackChoice, stackNameOf } from "./choose-stack.ts";
+import type { StackArguments } from "../../operations/stack/run.ts";
 
 /** Options whose values are checked, converted or get a default, and those that get another name. */
 type Converted =
@@ -24,15 +23,10 @@ type Converted =
 /** Parsed command-line options, which `optionTable` describes; paths are resolved so that this process can open them. */
 export type Options = Readonly<Omit<Values, Converted>> & ConvertedOptions;
 
-interface ConvertedOptions {
-  readonly stack: string;
-  /** The stack name as given, with organization and project if the Pulumi backend has them: `acme/shop/dev`. */
-  readonly fullStack?: string | undefined;
+interface ConvertedOptions extends StackArguments {
   readonly stackOrigin?: StackChoice["origin"];
   /** Whether the command runs an engine. */
   readonly hasEngine?: boolean;
-  readonly configFile: string | undefined;
-  readonly engine: EngineName | undefined;
   /** The tool that will apply the rendered manifests. */
   readonly deliveryTool?: DeliveryTool | undefined;
   readonly json: boolean;
@@ -43,17 +37,11 @@ interface ConvertedOptions {
   readonly exitCode?: boolean | undefined;
   readonly dead: readonly string[];
   readonly volumes?: "refuse" | "abandon" | undefined;
-  readonly timeoutSeconds: number;
-  /** Whether the user has set it. */
-  readonly hasTimeout?: boolean;
   readonly profiles: readonly string[];
   /** Only `new` and `init` take several. */
   readonly from?: string | undefined;
   /** All values of `--from`. */
   readonly sources?: readonly string[] | undefined;
-  readonly existing: ExistingChoice | undefined;
-  /** Restricts the change to these targets. @default the whole stack */
-  readonly targets?: readonly Target[] | undefined;
 }
 
 const defaultTimeoutSeconds = 300;

@@ -4,7 +4,7 @@ import { parseArgs } from "node:util";
 import { didYouMean, list } from "../../plan/util/index.ts";
 import { projectRoot } from "../../system/paths.ts";
 import type { Command } from "../command-table.ts";
-import { printToStderr } from "../output.ts";
+import { printToStderr } from "../../system/output.ts";
 import { type OptionName, optionTable } from "./option-table.ts";
 import {
   findUsage,
@@ -17,7 +17,7 @@ import {
   type Usage,
   usagesOf,
 } from "./usages.ts";
-import { resolveUserPath } from "./user-path.ts";
+import { resolveUserPath } from "../../system/user-path.ts";
 
 /** The value of each option that was given, as its row in the table declares it. */
 export type Values = ReturnType<typeof parseArgs<{ options: typeof optionTable }>>["values"];

@@ -2,14 +2,15 @@ import { stackAccess } from "../../engine/kubernetes/cluster-access.ts";
 import { expectedClusterId } from "../../program/cluster/cluster-identity.ts";
 import { attempt, present } from "../../plan/util/index.ts";
 import { workspace } from "../../system/paths.ts";
-import { ensureKubeconfig } from "../control-plane/ensure-kubeconfig.ts";
-import { chooseCluster } from "../options/choose-cluster.ts";
+import { ensureKubeconfig } from "../../operations/hosts/ensure-kubeconfig.ts";
+import { chooseCluster } from "../../operations/stack/choose-cluster.ts";
 import type { Options } from "../options/options.ts";
-import { type Log, printToStderr } from "../output.ts";
-import { createRun, type Run } from "../run.ts";
-import type { Outline } from "./outline.ts";
-import { planOutline } from "./plan-outline.ts";
+import { type Log, printToStderr } from "../../system/output.ts";
+import type { Run } from "../../operations/stack/run.ts";
+import type { Outline } from "../../operations/records/outline.ts";
+import { planOutline } from "../../operations/records/plan-outline.ts";
 import type { StackLocation, UncheckedFiles } from "./unchecked-files.ts";
+import { createRun } from "../create-run.ts";
 
 /** A stack's files after their validation, which loads the schema and the planner. */
 export class CheckedStack {

@@ -11,13 +11,13 @@ import { readPath } from "../../program/cluster/cluster-reads.ts";
 import { describeFailure, Interrupted } from "../../system/errors.ts";
 import { workspace } from "../../system/paths.ts";
 import type { Options } from "../options/options.ts";
-import { printToStderr } from "../output.ts";
-import { listReleases, type StackId } from "../releases/release-store.ts";
-import { parseRelease, type Release } from "../releases/release.ts";
+import { printToStderr } from "../../system/output.ts";
+import { listReleases, type StackId } from "../../operations/records/release-store.ts";
+import { parseRelease, type Release } from "../../operations/records/release.ts";
 import { stackLine } from "../stack-line.ts";
 import type { CheckedStack } from "./checked-stack.ts";
-import { type Outline, withOthers } from "./outline.ts";
-import { refuseOtherNamespaces } from "./own-namespaces.ts";
+import { type Outline, withOthers } from "../../operations/records/outline.ts";
+import { refuseOtherNamespaces } from "../../operations/stack/own-namespaces.ts";
 import {
   controlPlaneIn,
   plainLocation,

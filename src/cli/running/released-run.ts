@@ -3,16 +3,17 @@ import type { StackSource } from "../../engine/stack-file/read-stack.ts";
 import { attempt, withoutKeys } from "../../plan/util/index.ts";
 import { Interrupted } from "../../system/errors.ts";
 import type { Options } from "../options/options.ts";
-import type { Log } from "../output.ts";
-import { wholeConfig } from "../releases/app-content.ts";
-import { withSecretsOf } from "../releases/release-secrets.ts";
-import { withApps } from "../releases/release-store.ts";
-import { appOf, appSections } from "../releases/release.ts";
-import { withOtherSections } from "../releases/restore-sections.ts";
-import { createRun, type Run } from "../run.ts";
+import type { Log } from "../../system/output.ts";
+import { wholeConfig } from "../../operations/releases/app-content.ts";
+import { withSecretsOf } from "../../operations/records/release-secrets.ts";
+import { withApps } from "../../operations/records/release-store.ts";
+import { appOf, appSections } from "../../operations/records/release.ts";
+import { withOtherSections } from "../../operations/records/restore-sections.ts";
+import type { Run } from "../../operations/stack/run.ts";
 import { CheckedStack } from "./checked-stack.ts";
 import { isClusterCertain, readDeployed, warnOfMistake } from "./open-running.ts";
 import { plainLocation, readUncheckedFiles } from "./unchecked-files.ts";
+import { createRun } from "../create-run.ts";
 
 /**
  * Like `createRun`, but if the stack's files have a mistake, the sections of its latest release replace all but `quorum:controlPlane`.

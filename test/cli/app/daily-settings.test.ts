@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { membersOf, selectMembers } from "../../../src/cli/app/live-app.ts";
-import { deployTimeoutSeconds } from "../../../src/cli/options/deploy-timeout.ts";
+import { membersOf, selectMembers } from "../../../src/operations/pods/live-app.ts";
+import { deployTimeoutSeconds } from "../../../src/operations/stack/deploy-timeout.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { uncalledServiceWarnings } from "../../../src/plan/connections/index.ts";
 import { serviceRules } from "../../../src/plan/monitoring/rules/index.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { releaseObject } from "../../../src/cli/releases/release.ts";
+import { releaseObject } from "../../../src/operations/records/release.ts";
 import { object } from "../../support/engine-objects.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
 import { fakeKubectl } from "../../support/served-programs.ts";

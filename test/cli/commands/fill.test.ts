@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { describe, expect, test } from "vitest";
-import { completeArchive } from "../../../src/cli/backup/complete-archive.ts";
+import { completeArchive } from "../../../src/operations/backup/complete-archive.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 /** An archive of the files that a script creates. */

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { selectOutput } from "../../../src/cli/commands/output.ts";
-import { printJson, printLine } from "../../../src/cli/output.ts";
+import { printJson, printLine } from "../../../src/system/output.ts";
 import { paintChange, reserveStdout } from "../../../src/system/terminal.ts";
 
 afterEach(() => void vi.unstubAllEnvs().restoreAllMocks());

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { listSecrets, rotateSecret, type SecretRun } from "../../../src/cli/backup/generated-secrets.ts";
-import { usesSecret } from "../../../src/cli/backup/secret-usage.ts";
+import { listSecrets, rotateSecret, type SecretRun } from "../../../src/operations/backup/generated-secrets.ts";
+import { usesSecret } from "../../../src/operations/backup/secret-usage.ts";
 import { failureOf } from "../../support/failure.ts";
 
 const pods = (spec: object) => ({ template: { spec } });

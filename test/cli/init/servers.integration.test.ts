@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { totalmem } from "node:os";
 import { expect, onTestFinished, test } from "vitest";
-import { describeHost } from "../../../src/cli/control-plane/describe-host.ts";
+import { describeHost } from "../../../src/operations/hosts/describe-host.ts";
 import { sshTarget } from "../../../src/cli/init/ssh-target.ts";
 import { Ssh } from "../../../src/engine/hosts/ssh.ts";
 import { lines, prelude, shellText } from "../../../src/plan/util/index.ts";

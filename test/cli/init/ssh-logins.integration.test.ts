@@ -31,7 +31,7 @@ const configurations = {
 
 test.skipIf(lacksLab)("what works with ssh works with --host, with later commands, and in a new clone", () => {
   const code = `${start}
-import * as hosts from ${source("cli/control-plane/reach-hosts.ts")};
+import * as hosts from ${source("operations/hosts/reach-hosts.ts")};
 let settings;
 for (const [name, text] of Object.entries(${JSON.stringify(configurations)})) {
   writeFileSync(".ssh/config", text);
@@ -56,7 +56,7 @@ HTTPS_PROXY=http://127.0.0.1:1 ${module(code)}`);
 
 test.skipIf(lacksLab)("closed ports and a Docker on the server are named before the first installation", () => {
   const code = `${start}
-import { refuseUnfitHosts } from ${source("cli/control-plane/prepare-hosts.ts")};
+import { refuseUnfitHosts } from ${source("operations/hosts/prepare-hosts.ts")};
 import { planControlPlane } from ${source("plan/control-plane/index.ts")};
 const printError = ({ message }) => console.log(message.replaceAll("\\n", ""));
 const up = (settings) =>

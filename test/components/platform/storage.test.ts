@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { volumeBackups } from "../../../src/plan/platform/volume-backup.ts";
 import { Registry, type RegistryArgs } from "../../../components/platform/registry.ts";
 import { VolumeBackup, type VolumeBackupArgs } from "../../../components/platform/volume-backup.ts";
-import { volumeJob } from "../../../src/cli/backup/volume-jobs.ts";
+import { volumeJob } from "../../../src/operations/backup/volume-jobs.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { record } from "../../support/recorder.ts";
 

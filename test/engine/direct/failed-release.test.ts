@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { PassThrough } from "node:stream";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { readServing, servingLine } from "../../../src/cli/releases/serving.ts";
+import { readServing, servingLine } from "../../../src/operations/releases/serving.ts";
 import type { Config } from "../../../src/config/parse.ts";
 import { applyPlan } from "../../../src/engine/direct/apply.ts";
 import type { Lease } from "../../../src/engine/inventory/lease.ts";

@@ -18,7 +18,7 @@ import { planControlPlane } from "../../../src/plan/control-plane/control-plane.
 import { hostScripts } from "../../../src/plan/control-plane/steps/host-scripts.ts";
 import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
 import { initDocuments, toYaml } from "../../../src/plan/control-plane/hardening/kubeadm-config.ts";
-import { writeBundle } from "../../../src/cli/control-plane/plan-bundle.ts";
+import { writeBundle } from "../../../src/operations/control-plane/plan-bundle.ts";
 import { members, settings } from "./settings.ts";
 
 const contextOf = (input: KubeadmSettings) => ({ settings: input, plan: planControlPlane(input) });

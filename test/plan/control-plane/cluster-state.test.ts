@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { clusterScript, parseControlPlaneStatus } from "../../../src/plan/control-plane/operations/cluster-state.ts";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
-import { wholeScript } from "../../../src/cli/control-plane/run-operation.ts";
+import { wholeScript } from "../../../src/operations/hosts/run-operation.ts";
 import { BareHost } from "./bare-host.ts";
 import { members } from "./settings.ts";
 

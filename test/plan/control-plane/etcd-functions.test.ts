@@ -4,7 +4,7 @@ import { findingsScript, parseFindings } from "../../../src/plan/control-plane/m
 import { repairProblems } from "../../../src/plan/control-plane/operations/repair-member.ts";
 import { etcdFunctions, etcdUtility, spareLine } from "../../../src/plan/control-plane/members/operation.ts";
 import { lines, prelude } from "../../../src/plan/util/shell.ts";
-import { wholeScript } from "../../../src/cli/control-plane/run-operation.ts";
+import { wholeScript } from "../../../src/operations/hosts/run-operation.ts";
 import { BareHost, etcdctl, type EtcdState } from "./bare-host.ts";
 import { members } from "./settings.ts";
 

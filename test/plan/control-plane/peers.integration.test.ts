@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import { syncPeers } from "../../../src/cli/control-plane/sync-peers.ts";
+import { syncPeers } from "../../../src/operations/hosts/sync-peers.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { planControlPlane } from "../../../src/plan/control-plane/index.ts";
 import { leavingHosts, resizeBefore } from "../../../src/plan/control-plane/operations/index.ts";

@@ -10,7 +10,7 @@ import {
   victoriaLogsFlags,
   victoriaLogsKey,
 } from "../../../src/plan/monitoring/logs/victoria-logs.ts";
-import { maxStoredLines, searchDeletedPods } from "../../../src/cli/app/stored-logs.ts";
+import { maxStoredLines, searchDeletedPods } from "../../../src/operations/pods/stored-logs.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { freePort } from "../../support/free-port.ts";
 import { collector, RunningGateway } from "./running-gateway.ts";

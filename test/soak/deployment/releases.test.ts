@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { digestsOf, type Release } from "../../../src/cli/releases/release.ts";
+import { digestsOf, type Release } from "../../../src/operations/records/release.ts";
 import { imageCatalog } from "../../../src/config/parse.ts";
 import { imageReference } from "../../../src/plan/images/index.ts";
 import { load } from "../../e2e/support/constant-load.ts";

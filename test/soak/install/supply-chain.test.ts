@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { Repository } from "../../../src/oci/repository.ts";
-import { readSbom } from "../../../src/cli/supply-chain/stack-images.ts";
+import { readSbom } from "../../../src/operations/supply-chain/stack-images.ts";
 import { editedDev, quorum, setPath, succeed } from "../../e2e/support/quorum.ts";
 
 /** The app's image under a separate name, so that no other test uses what is attached and signed here. */

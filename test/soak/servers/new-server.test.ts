@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
-import { refuseUnfitHosts, stageRelease } from "../../../src/cli/control-plane/prepare-hosts.ts";
+import { refuseUnfitHosts, stageRelease } from "../../../src/operations/hosts/prepare-hosts.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { localRelease } from "../../../src/local/local-kubernetes.ts";
 import { findProgram } from "../../../src/local/packages.ts";

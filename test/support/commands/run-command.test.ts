@@ -32,7 +32,7 @@ for (const path of paths) requireQuorum(path).mark = true;`;
   expect((await renderWith(markModules)).code).toBe(0);
   const { root } = await renderWith(markModules);
   const marks = JSON.parse(readFileSync(join(root, "marks.json"), "utf8")) as [string, boolean][];
-  expect(marks).toContainEqual(["src/cli/open-cluster.ts", false]);
+  expect(marks).toContainEqual(["src/operations/stack/open-cluster.ts", false]);
   expect(marks.filter(([, isMarked]) => isMarked)).toEqual([]);
 });
 

@@ -19,7 +19,7 @@ import { backup, type BackupProgramSettings } from "../../../../components/progr
 import { chooseArchive, drill, sourceOf } from "../../../../components/programs/etcd-care/drill.mjs";
 import { bump, etcdClient, scratchEtcd } from "../../../../components/programs/etcd-care/etcd.mjs";
 import { archivesOf, openStore } from "../../../../components/programs/etcd-care/store.mjs";
-import { archiveSource, openArchive } from "../../../../src/cli/backup/etcd-archive.ts";
+import { archiveSource, openArchive } from "../../../../src/operations/backup/etcd-archive.ts";
 import { temporaryDirectory } from "../../../support/temporary-files.ts";
 import { freePort } from "../../../support/free-port.ts";
 import { lacksEtcd, programs, RealEtcd } from "./real-etcd.ts";

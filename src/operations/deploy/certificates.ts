@@ -1,0 +1,95 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Config } from "../../config/parse.ts";
+import { readDelivery } from "../../engine/inventory/delivered.ts";
+import { type Kubectl, KubectlError } from "../../engine/kubernetes/kubectl.ts";
+import { getItems } from "../../engine/kubernetes/read-objects.ts";
+import { acmeHostnames } from "../../plan/ingress/index.ts";
+import { list } from "../../plan/util/index.ts";
+import type { Log } from "../../system/output.ts";
+
+/** A Certificate, a CertificateRequest, a Challenge or a ClusterIssuer. */
+export interface CertManagerObject {
+  readonly kind: string;
+  readonly metadata: { readonly name: string; readonly namespace?: string; readonly uid?: string };
+  readonly spec: { readonly dnsNames?: readonly string[]; readonly dnsName?: string };
+  readonly status?: {
+    readonly reason?: string;
+    readonly conditions?: readonly { readonly type: string; readonly status: string; readonly message?: string }[];
+  };
+}
+
+const kinds =
+  "clusterissuers.cert-manager.io,certificates.cert-manager.io,certificaterequests.cert-manager.io,challenges.acme.cert-manager.io";
+
+const isReady = ({ status }: CertManagerObject): boolean =>
+  status?.conditions?.some((condition) => condition.type === "Ready" && condition.status === "True") === true;
+
+export const readCertManager = (kubectl: Kubectl): Promise<CertManagerObject[]> =>
+  getItems(kubectl, [kinds, "--all-namespaces"]);
+
+export const hasCertificate = (objects: readonly CertManagerObject[], hostname: string): boolean =>
+  objects.some((item) => item.spec.dnsNames?.includes(hostname) === true && isReady(item));
+
+/** After an order was held, cert-manager waits for minutes before it tries again, unless the request changes. */
+async function retryRequests(kubectl: Kubectl, objects: readonly CertManagerObject[]): Promise<void> {
+  const annotation = `quorum.dev/retried-at=${new Date().toISOString()}`;
+  for (const { metadata } of objects.filter((item) => item.kind === "CertificateRequest" && !isReady(item)))
+    // A failure only means a longer wait.
+    await kubectl
+      .call([
+        "annotate",
+        "certificaterequests.cert-manager.io",
+        metadata.name,
+        "-n",
+        metadata.namespace ?? "",
+        "--overwrite",
+        annotation,
+      ])
+      .catch((error: unknown) => {
+        if (!(error instanceof KubectlError)) throw error;
+      });
+}
+
+/**
+ * Waits until each hostname with the stack's own issuer has its certificate.
+ *
+ * @param held the hostnames for which none is ordered, and so neither for the names that share it
+ * @throws with cert-manager's reason for each that has none
+ */
+export async function waitForCertificates(
+  kubectl: Kubectl,
+  config: Config,
+  stack: string,
+  seconds: number,
+  log: Log,
+  held: readonly string[] = [],
+): Promise<void> {
+  // After a handover, a new hostname has no Ingress until the GitOps tool applies it.
+  if ((await readDelivery(kubectl, stack, config.namespaces.apps)) !== undefined) return;
+  const issuer = config.ingress.acme?.issuer;
+  const hostnames = acmeHostnames(config).filter((name) => !held.includes(name));
+  const deadline = Date.now() + seconds * 1000;
+  for (let round = 0; ; round++) {
+    const objects = await readCertManager(kubectl);
+    const certificatesOf = (name: string) => objects.filter(({ spec }) => spec.dnsNames?.includes(name));
+    const sharing = held.flatMap(certificatesOf).flatMap(({ spec }) => spec.dnsNames ?? []);
+    const open = hostnames.filter((name) => !hasCertificate(objects, name) && !sharing.includes(name));
+    // Traefik reloads at most every two seconds, and serves its self-signed certificate until then.
+    if (open.length === 0) return round === 0 ? undefined : sleep(3000);
+    if (Date.now() >= deadline) {
+      const failing = objects.find(
+        (item) => item.kind === "ClusterIssuer" && item.metadata.name === issuer && !isReady(item),
+      );
+      const reasonOf = (name: string) =>
+        objects.find(({ spec }) => spec.dnsName === name)?.status?.reason ??
+        (failing ?? certificatesOf(name)[0])?.status?.conditions?.map(({ message }) => message).join("; ") ??
+        "cert-manager has not requested one";
+      throw new Error(
+        `the stack is deployed, but has no certificate for these hostnames after ${seconds} s. Their DNS records must lead to the ingress controller, with port 80 open; cert-manager keeps trying:\n${open.map((name) => `  ${name}: ${reasonOf(name)}`).join("\n")}`,
+      );
+    }
+    if (round === 0) log(`waiting for the certificates of ${list(open)}`);
+    if (round % 5 === 0 && config.controlPlane.mode === "kubeadm") await retryRequests(kubectl, objects);
+    await sleep(3000);
+  }
+}

@@ -1,0 +1,126 @@
+import { existsSync } from "node:fs";
+import { asPartial } from "../../config/runner.ts";
+import { defaultsOf } from "../../config/schema/editions.ts";
+import { Ssh } from "../../engine/hosts/ssh.ts";
+import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
+import { getItems } from "../../engine/kubernetes/read-objects.ts";
+import type { DesiredObject } from "../../engine/runtime/objects.ts";
+import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
+import { type Capacity, compareCapacity, hostRooms, type Machine, stackRequests } from "../../plan/capacity/index.ts";
+import { planControlPlane } from "../../plan/control-plane/index.ts";
+import { parseQuantity } from "../../plan/objects/index.ts";
+import { formatProblem, refuse } from "../../plan/util/index.ts";
+import { Interrupted } from "../../system/errors.ts";
+import type { Run } from "../stack/run.ts";
+import { describeHost } from "../hosts/describe-host.ts";
+import { addressOf } from "../hosts/run-operation.ts";
+import { areHostStepsRecorded } from "./unchanged-hosts.ts";
+import { asAdvice } from "../../system/advice.ts";
+import { openStackCluster } from "../stack/open-cluster.ts";
+
+/** Where the sizes of the hosts come from. Each source includes those before it. */
+type SizeSource = "file" | "nodes" | "ssh";
+
+interface LiveNode {
+  readonly metadata: { readonly name: string };
+  readonly spec?: { readonly taints?: readonly { readonly key: string }[] };
+  readonly status?: { readonly capacity?: Readonly<Record<string, string>> };
+}
+
+const optionalParts = ["zipkin", "loki", "victoriaLogs", "grafana"] as const;
+
+/** A step of `up` and `preview`. @throws if the stack can never run on its hosts */
+export async function checkCapacity(run: Run, source: SizeSource): Promise<Run> {
+  // Targets may be the way to repair such a stack.
+  const compare = run.options.targets === undefined ? await comparerOf(run.stack, source) : undefined;
+  if (compare === undefined) return run;
+  // If no host is about to change, the check can wait for the engine's objects, and needs no render of its own.
+  if (run.engine?.engine === "direct" && (await areHostStepsRecorded(run)))
+    return { ...run, checkObjects: (objects, log) => reportCapacity({ ...run, log }, compare(objects)) };
+  reportCapacity(run, await compareRender(run, compare));
+  return run;
+}
+
+/** Prints the warnings. @throws with the problems, from edition 4 on */
+export function reportCapacity({ stack, log }: Pick<Run, "stack" | "log">, capacity: Capacity | undefined): void {
+  const { problems = [], warnings = [], diskWarnings = [] } = capacity ?? {};
+  for (const warning of warnings) {
+    const line = `warning: ${warning}`;
+    log(diskWarnings.includes(warning) ? line : asAdvice(line));
+  }
+  if (defaultsOf(stack.config().edition).fitsHosts) refuse(`the size of stack ${stack.name}`, problems);
+  for (const problem of problems) log(`warning: ${formatProblem(problem)}`);
+}
+
+/** Compares the objects of the stack file with its hosts; undefined if their sizes are unknown, or they share this machine. */
+export async function capacityOf(run: Pick<Run, "stack" | "log">, source: SizeSource): Promise<Capacity | undefined> {
+  const compare = await comparerOf(run.stack, source);
+  return compare && compareRender(run, compare);
+}
+
+type Comparer = (objects: readonly DesiredObject[]) => Capacity;
+
+async function comparerOf(stack: Stack, source: SizeSource): Promise<Comparer | undefined> {
+  const config = stack.config();
+  const { controlPlane, monitoring, mesh } = config;
+  if (controlPlane.mode !== "kubeadm" || controlPlane.local) return undefined;
+  const plan = planControlPlane(controlPlane);
+  const nodes = source === "file" ? [] : await readNodes(stack).catch(ignoreFailure);
+  const others = plan.hosts.map(({ name }) => name).filter((name) => !nodes.some(([node]) => node === name));
+  const measured = source === "ssh" && others.length > 0 ? await measure(stack, others) : [];
+  const rooms = hostRooms(controlPlane, plan, new Map([...nodes, ...measured]));
+  if (rooms === undefined) return undefined;
+  const optional = optionalParts.filter((part) => monitoring[part].enabled).map((part) => `quorum:monitoring.${part}`);
+  return (desired) => {
+    const objects = desired.map(({ object }) => object);
+    return compareCapacity(stackRequests(objects, mesh), rooms, optional);
+  };
+}
+
+async function compareRender(
+  { stack, log }: Pick<Run, "stack" | "log">,
+  compare: Comparer,
+): Promise<Capacity | undefined> {
+  const { renderObjects } = await import("../../engine/session/render-program.ts");
+  const { deploy } = await import("../../program/deploy.ts");
+  // The user's own program is not run, as it may be the caller.
+  const session = { config: asPartial(stack.values()), program: () => deploy(), log: () => undefined };
+  const rendered = await renderObjects(session).catch((error: unknown) => {
+    if (error instanceof Interrupted) throw error;
+    log(`warning: the stack is not compared with its hosts, as it cannot be rendered: ${(error as Error).message}`);
+  });
+  return rendered === undefined ? undefined : compare(rendered);
+}
+
+/** A cluster or a host that does not answer is reported by the steps that need it. */
+function ignoreFailure(error: unknown): [string, Machine][] {
+  if (error instanceof Interrupted) throw error;
+  return [];
+}
+
+async function readNodes(stack: Stack): Promise<[string, Machine][]> {
+  if (!existsSync(kubeconfigFile(workspace, stack.name))) return [];
+  const { kubectl } = await openStackCluster(stack);
+  const nodes = await getItems<LiveNode>(kubectl, ["nodes"], { timeoutSeconds: 10 });
+  return nodes.flatMap(({ metadata, spec, status }): [string, Machine][] => {
+    const [cpus, memory, disk] = ["cpu", "memory", "ephemeral-storage"].map((name) =>
+      parseQuantity(status?.capacity?.[name]),
+    );
+    if (cpus === undefined || memory === undefined) return [];
+    const isUntainted = !(spec?.taints ?? []).some(({ key }) => key === "node-role.kubernetes.io/control-plane");
+    return [
+      [metadata.name, { cpus, memoryMiB: Math.floor(memory / 2 ** 20), diskGiB: disk && disk / 2 ** 30, isUntainted }],
+    ];
+  });
+}
+
+async function measure(stack: Stack, hosts: readonly string[]): Promise<[string, Machine][]> {
+  const { controlPlane } = stack.config({ secrets: "available" });
+  if (controlPlane.mode !== "kubeadm") return [];
+  using ssh = new Ssh(workspace);
+  const sizeOf = async (host: string): Promise<[string, Machine][]> => {
+    const { size } = await describeHost(ssh, addressOf(controlPlane, host));
+    return size === undefined ? [] : [[host, size]];
+  };
+  return (await Promise.all(hosts.map((host) => sizeOf(host).catch(ignoreFailure)))).flat();
+}

@@ -1,0 +1,121 @@
+import type { ChildProcess } from "node:child_process";
+import { createInterface } from "node:readline";
+import type { Config } from "../../config/parse.ts";
+import { podSpecOf, statusOf } from "../../engine/kubernetes/live-fields.ts";
+import { runLabel } from "../../engine/kubernetes/workload-pods.ts";
+import type { KubeObject } from "../../engine/runtime/objects.ts";
+import { podGraceSeconds } from "../../plan/enums/index.ts";
+import { attempt, parseJson } from "../../plan/util/index.ts";
+import { repeatDuring } from "../../system/concurrency.ts";
+import { endOf, pause } from "../../system/process.ts";
+import { openStackCluster } from "../stack/open-cluster.ts";
+import type { Run } from "../stack/run.ts";
+import { membersOf } from "../pods/live-app.ts";
+
+/** The longest rest of a grace period for which a deployment waits. */
+const awaitedSeconds = 60;
+/** The clocks of a node and the API server may differ, and a kubelet takes a moment to report. */
+const marginSeconds = 5;
+const reconnectMilliseconds = 5000;
+
+/** An event of `kubectl get pods --watch`. */
+export interface PodEvent {
+  readonly type: string;
+  readonly object: KubeObject;
+}
+
+interface OldPod {
+  readonly service: string;
+  readonly graceSeconds: number;
+  /** The end of its grace period, in milliseconds since the epoch. */
+  readonly endsAt: number;
+  readonly result: "running" | "ended" | "killed";
+}
+
+/** How the terminating pods of services end. Their status is deleted with them, so only a watch shows it. */
+export class OldPods {
+  readonly #services: Config["services"];
+  readonly #pods = new Map<unknown, OldPod>();
+
+  constructor(services: Config["services"]) {
+    this.#services = services;
+  }
+
+  see({ type, object: pod }: PodEvent): void {
+    const { uid, labels = {}, deletionTimestamp } = pod.metadata;
+    const { app: service = "" } = labels;
+    if (deletionTimestamp === undefined || !Object.hasOwn(this.#services, service) || runLabel in labels) return;
+    const { terminationGracePeriodSeconds: graceSeconds = podGraceSeconds, containers } = podSpecOf(pod);
+    // `dev` leaves pods that are meant to be killed.
+    if (graceSeconds <= 1) return;
+    // The kubelet's final deletion moves the timestamp back.
+    const endsAt = this.#pods.get(uid)?.endsAt ?? Date.parse(String(deletionTimestamp));
+    const { state } = statusOf(pod).containerStatuses?.find(({ name }) => name === containers[0]?.name) ?? {};
+    const { exitCode, reason, finishedAt = "" } = state?.terminated ?? {};
+    const isKilled = exitCode === 137 && reason === "Error" && Date.parse(finishedAt) >= endsAt - marginSeconds * 1000;
+    const result = isKilled ? "killed" : type === "DELETED" || state?.running === undefined ? "ended" : "running";
+    if (this.#pods.get(uid)?.result !== "killed") this.#pods.set(uid, { service, graceSeconds, endsAt, result });
+  }
+
+  /** Waiting for every server would delay each deployment, so only these count: services without a port, or with another grace period than the default. */
+  #runningWorkers(now: number): OldPod[] {
+    return [...this.#pods.values()].filter(({ service, result, endsAt }) => {
+      const { port, gracePeriodSeconds } = this.#services[service] ?? {};
+      const isWorker = port === undefined || gracePeriodSeconds !== podGraceSeconds;
+      return result === "running" && isWorker && now < endsAt + 3 * marginSeconds * 1000;
+    });
+  }
+
+  /** The services with an old pod that ends soon enough to wait for it. */
+  awaited(now: number): string[] {
+    const soon = this.#runningWorkers(now).filter(({ endsAt }) => endsAt - now <= awaitedSeconds * 1000);
+    return [...new Set(soon.map(({ service }) => service))];
+  }
+
+  /** A line for each service with a pod that was killed, or that may still be. */
+  lines(now: number): string[] {
+    const key = (service: string) => `quorum:services.${service}.gracePeriodSeconds`;
+    const killed = [...this.#pods.values()]
+      .filter(({ result }) => result === "killed")
+      .map(
+        ({ service, graceSeconds }) =>
+          `warning: an old pod of ${service} was killed after its grace period of ${graceSeconds} s, so any task or request in it was cut off; raise ${key(service)}, or make its process exit on SIGTERM`,
+      );
+    const running = [...Map.groupBy(this.#runningWorkers(now), ({ service }) => service).keys()].map(
+      (service) => `an old pod of ${service} is still finishing, and is killed at the end of ${key(service)}`,
+    );
+    return [...new Set(killed), ...running];
+  }
+}
+
+/** Runs a deployment, and says which old pods were killed at the end of their grace period. Without access to pods it says nothing. */
+export async function reportingKilledPods<Result>({ stack, log }: Run, deploy: () => Promise<Result>): Promise<Result> {
+  const config = stack.config();
+  const namespaces = new Set(membersOf(config).flatMap(({ kind, namespace }) => (kind === "service" ? namespace : [])));
+  const pods = new OldPods(config.services);
+  const watches = new Map<string, ChildProcess>();
+  const connect = async () => {
+    for (const namespace of [...namespaces].filter((each) => !watches.has(each))) {
+      const { kubectl } = await openStackCluster(stack);
+      const selection = ["-n", namespace, "-l", `app in (${Object.keys(config.services).join()})`];
+      const child = kubectl.start(["get", "pods", ...selection, "--watch", "--output-watch-events", "-o", "json"]);
+      watches.set(namespace, child);
+      createInterface({ input: child.stdout }).on("line", (line) =>
+        attempt(() => pods.see(parseJson(line, "kubectl's output") as PodEvent)),
+      );
+      void endOf(child)
+        .catch(() => undefined)
+        .finally(() => watches.delete(namespace));
+    }
+  };
+  try {
+    const result = await repeatDuring(deploy, connect, reconnectMilliseconds);
+    for (const service of pods.awaited(Date.now())) log(`waiting until the old pods of ${service} have ended`);
+    const ends = Date.now() + (awaitedSeconds + 3 * marginSeconds) * 1000;
+    while (watches.size > 0 && Date.now() < ends && pods.awaited(Date.now()).length > 0) await pause(250);
+    return result;
+  } finally {
+    for (const child of watches.values()) child.kill();
+    for (const line of pods.lines(Date.now())) log(line);
+  }
+}

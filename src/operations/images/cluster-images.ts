@@ -1,0 +1,117 @@
+import { offline } from "../../config/offline.ts";
+import { imageDirectory, RegistryConnection, registryStartSeconds } from "../../engine/images/cluster-registry.ts";
+import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
+import { getItems } from "../../engine/kubernetes/read-objects.ts";
+import type { ResourceProviders } from "../../engine/runtime/monitor.ts";
+import { placeholderProviders } from "../../engine/session/render-program.ts";
+import { evaluateWith, imageProvider } from "../../engine/session/session.ts";
+import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
+import { readStoredImage } from "../../oci/stored-image.ts";
+import { planConnections, planNetworkPolicies } from "../../plan/connections/index.ts";
+import { clusterRegistry, usesClusterRegistry } from "../../plan/images/index.ts";
+import { count, stringsIn } from "../../plan/util/index.ts";
+import { describeFailure, Interrupted } from "../../system/errors.ts";
+import { takeLock } from "../../system/lock.ts";
+import { leaseOfStack } from "../backup/stopped-workload.ts";
+import { openStackCluster } from "../stack/open-cluster.ts";
+import { openSession } from "../stack/open-engine.ts";
+import { readReleases } from "../records/release-store.ts";
+import type { Run } from "../stack/run.ts";
+import type { StackImage } from "../supply-chain/stack-images.ts";
+import { mirrorImages } from "./mirror-images.ts";
+import { reachCluster } from "../stack/reach-cluster.ts";
+
+/*
+ * What commands do for a stack that keeps its built images in its own cluster. The engines push them.
+ */
+
+/** Builds the images for hosts that are not a cluster yet, so that a failed build leaves them untouched. */
+export async function buildBeforeHosts(run: Run): Promise<void> {
+  // A new clone finds the images of its files in the cluster.
+  if (await reachCluster(run)) return;
+  const ignore = (): void => undefined;
+  // A build may get its base image from there.
+  if (run.stack.config().images.mirror !== undefined) await mirrorImages(run);
+  using _lock = takeLock(workspace, run.stack.name);
+  const session = await openSession(run, "available");
+  const builder = imageProvider(session, false, { defersPush: true });
+  const providers: ResourceProviders = {
+    ...placeholderProviders,
+    // Only the Pulumi CLI may know a secret argument.
+    image: (image) =>
+      stringsIn(image.inputs).some(({ text }) => text.startsWith("unset:"))
+        ? placeholderProviders.image(image)
+        : builder.make(image),
+  };
+  await evaluateWith({ ...session, config: offline(session.config), log: ignore, skip: ignore }, providers, true);
+}
+
+/** Whether the stack's registry says that it lacks an image. Nodes may have access to a registry that this machine has not. */
+export async function lacksImage(stack: Stack, { key, repository }: StackImage, digest: string): Promise<boolean> {
+  try {
+    if (!usesClusterRegistry(stack.config().images)) return (await repository.find(digest)).state === "absent";
+    const { config, kubectl } = await openStackCluster(stack);
+    using registry = await RegistryConnection.open(kubectl, config.namespaces.registry);
+    return (await registry.find(key, digest)) === undefined;
+  } catch (error) {
+    if (error instanceof Interrupted) throw error;
+    return false;
+  }
+}
+
+/** Deletes the images that no kept release and no workload has. If that fails, the next deployment does it. */
+export async function deleteOldImages({ stack, log }: Run): Promise<void> {
+  try {
+    const { config, kubectl } = await openStackCluster(stack);
+    using registry = await RegistryConnection.open(kubectl, config.namespaces.registry);
+    const released = async (): Promise<string> =>
+      JSON.stringify([config.images.builds, await readReleases(kubectl, { stack: stack.name, owner: config.owner })]);
+    const [images, known] = await Promise.all([registry.list(), released()]);
+    if (images.every(({ digest }) => known.includes(digest))) return;
+    await using _lease = await leaseOfStack(kubectl, stack.name, config.owner);
+    // Another deployment may have ended before the Lease was taken.
+    const used = (await released()) + (await workloadSpecs(kubectl));
+    const unused = images.filter(({ digest }) => !used.includes(digest));
+    if (unused.length === 0) return;
+    await registry.delete(unused);
+    log(`deleted ${count(unused.length, "image")} that no kept release uses from the cluster's registry`);
+  } catch (error) {
+    if (error instanceof Interrupted) throw error;
+    log(`warning: old images are not deleted this time: ${describeFailure(error, false)}`);
+  }
+}
+
+async function workloadSpecs(kubectl: Kubectl): Promise<string> {
+  const workloads = await getItems(kubectl, ["deployments,statefulsets,daemonsets,cronjobs,jobs,pods", "-A"]);
+  return JSON.stringify(workloads.map((workload) => workload["spec"]));
+}
+
+/**
+ * Lets the pods of a lost host pull their images on others, before an operation deploys anything. A registry that has lost its volume gets
+ * the images that this clone has built, as work on hosts builds nothing.
+ *
+ * @param run with the digests of the app that runs
+ */
+export async function repairRegistry({ stack, log }: Run): Promise<void> {
+  if (!usesClusterRegistry(stack.config().images)) return;
+  const { config, kubectl } = await openStackCluster(stack);
+  const namespace = config.namespaces.registry;
+  const fix = `run npx quorum up --stack ${stack.name} after this command`;
+  try {
+    // A new host may have another address.
+    const name = `part-${clusterRegistry.name}`;
+    const policy = planNetworkPolicies(planConnections(config), config.namespaces).find((each) => each.name === name);
+    const patch = ["--type", "merge", "-p", JSON.stringify({ spec: { ingress: policy?.spec.ingress } })];
+    await kubectl.call(["patch", "networkpolicy", name, "-n", namespace, "--field-manager", "quorum-hosts", ...patch]);
+    using registry = await RegistryConnection.open(kubectl, namespace, registryStartSeconds);
+    for (const [build, { digest }] of Object.entries(config.images.builds)) {
+      if (digest === undefined || (await registry.find(build, digest)) !== undefined) continue;
+      const stored = readStoredImage(imageDirectory(workspace, stack.name, build));
+      if (stored?.digest === digest) await registry.push(stored, log);
+      else log(`warning: image ${build} was lost with the registry, so it only starts on hosts that have it; ${fix}`);
+    }
+  } catch (error) {
+    if (error instanceof Interrupted) throw error;
+    log(`warning: the cluster's registry may lack the app's images; ${fix}: ${describeFailure(error, false)}`);
+  }
+}

@@ -1,0 +1,68 @@
+import type { Config } from "../../config/parse.ts";
+import { hostsIn, serviceNamed } from "../../plan/calls/index.ts";
+import { noExporters } from "../../plan/catalog/index.ts";
+import { planConnections, uncalledServiceWarnings } from "../../plan/connections/index.ts";
+import { forwardTargets } from "../../plan/urls/index.ts";
+import { secretIn } from "../../plan/util/index.ts";
+import { partEndpoint } from "../../program/cluster/part-connection.ts";
+import { type Member, membersOf } from "../pods/live-app.ts";
+import { imageLocation } from "./running-release.ts";
+import { type Outline, type OutlinedMember, outlineFormat, type StackNamespace } from "./outline.ts";
+
+/** No field is undefined, so the result is equal to its stored form. */
+export function planOutline(config: Config): Outline {
+  const { prometheus, victoriaLogs, loki } = config.monitoring;
+  const store = victoriaLogs.enabled ? "victoriaLogs" : loki.enabled ? "loki" : undefined;
+  const { appsNamespace, imageDirectory } = imageLocation(config);
+  return {
+    format: outlineFormat,
+    members: membersOf(config).map((member) => outlineMember(member, config)),
+    namespaces: stackNamespaces(config),
+    appsNamespace,
+    imageDirectory,
+    isShared: config.platform === "shared",
+    hasOwnHosts: config.controlPlane.mode === "kubeadm",
+    forwardTargets: forwardTargets(config),
+    ...(prometheus.enabled && { prometheus: partEndpoint("prometheus", config) }),
+    ...(store !== undefined && { logStore: { store, ...partEndpoint(store, config) } }),
+  };
+}
+
+/** The namespaces that no other stack may have. */
+export function stackNamespaces(config: Config): StackNamespace[] {
+  const roles = new Map(planConnections(config).places.map((role) => [config.namespaces[role], role]));
+  // An entry can have its objects in a namespace that it shares, such as kube-system.
+  const others = Object.values({ ...config.manifests, ...config.charts }).flatMap(({ clusterWide, namespace }) =>
+    clusterWide === true || namespace === undefined || roles.has(namespace) ? [] : namespace,
+  );
+  return [...[...roles].map(([name, role]) => ({ name, role })), ...[...new Set(others)].map((name) => ({ name }))];
+}
+
+function outlineMember(member: Member, config: Config): OutlinedMember {
+  const { name, kind } = member;
+  const service = kind === "service" ? config.services[name] : undefined;
+  const { sites, databases } = (service && config.exporters) ?? noExporters;
+  const site = sites.find((each) => each.service === name);
+  const database = databases.find((each) => each.service === name);
+  const variables = Object.entries((kind === "job" ? config.jobs[name] : service)?.env ?? {});
+  const hosts = variables.flatMap(([variable, value]) => (typeof value === "string" ? hostsIn(value, variable) : []));
+  const isUnknown = ({ host, port }: (typeof hosts)[number]): boolean => {
+    const { service: callee = "" } = serviceNamed(host) ?? {};
+    if (Object.hasOwn(config.services, callee)) return service?.calls.includes(callee) !== true;
+    return (port !== undefined || host.includes(".")) && !["localhost", "0.0.0.0", "127.0.0.1"].includes(host);
+  };
+  const hasUnknown = hosts.some(isUnknown);
+  return {
+    ...member,
+    isScheduled: kind === "job" && config.jobs[name]?.schedule !== undefined,
+    hasUnknownAddress: kind === "service" && hasUnknown,
+    warnings: hasUnknown ? uncalledServiceWarnings(config, [name]) : [],
+    claims: Object.entries(service?.volumes ?? {}).map(
+      ([volume, { claimName }]) => claimName ?? `${name}-${volume}|${volume}-${name}-[0-9]+`,
+    ),
+    ...(site && {
+      requests: site.requests.flatMap(({ check, url }) => (secretIn(url) === undefined ? { check, url } : [])),
+    }),
+    ...(database && { database: { engine: database.engine, port: database.target.port } }),
+  };
+}

@@ -1,0 +1,71 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Config } from "../../config/parse.ts";
+import { hasEnded } from "../../engine/kubernetes/live-fields.ts";
+import { repeatDuring } from "../../system/concurrency.ts";
+import { openStackCluster } from "./open-cluster.ts";
+import type { Run } from "./run.ts";
+import { linePrinter } from "../pods/follow-logs.ts";
+import { type Member, membersOf, readMembers } from "../pods/live-app.ts";
+import { type LogLine, PodLogs } from "../pods/pod-logs.ts";
+
+const lookMilliseconds = 1500;
+/** How long the end of a command waits for the last lines; a migration may still be running. */
+const drainMilliseconds = 3000;
+
+/** The names of the jobs with `before`. */
+export const migrationsOf = ({ jobs }: Config): string[] =>
+  Object.entries(jobs).flatMap(([name, { before }]) => (before.length > 0 ? name : []));
+
+/** Shows the logs of these jobs while a deployment runs them, whichever engine starts them. */
+export function withJobLogs<Result>(
+  run: Run,
+  names: readonly string[],
+  deploy: () => Promise<Result>,
+): Promise<Result> {
+  const jobs = membersOf(run.stack.config()).filter(({ name, kind }) => kind === "job" && names.includes(name));
+  return withLogsOf(run, jobs, deploy);
+}
+
+/** Shows the logs of jobs, which need not be in the stack file, during some work. Its error does not repeat them. */
+export async function withLogsOf<Result>(
+  { stack, log }: Run,
+  jobs: readonly Member[],
+  deploy: () => Promise<Result>,
+): Promise<Result> {
+  if (jobs.length === 0) return deploy();
+  let logs: PodLogs | undefined;
+  /** Pods of earlier deployments. */
+  let earlier: ReadonlySet<string> | undefined;
+  const shown = new Set<string>();
+  const printLine = linePrinter(log, jobs);
+  const print = (line: LogLine) => {
+    shown.add(line.source);
+    printLine(line);
+  };
+  let failure: unknown;
+  const look = async () => {
+    const { kubectl } = await openStackCluster(stack);
+    logs ??= new PodLogs({ kubectl, print, showsUnmasked: false });
+    const live = await readMembers(kubectl, jobs, "pods");
+    earlier ??= new Set(live.flatMap(({ pods }) => pods.filter(hasEnded)).map(({ metadata }) => metadata.name));
+    logs.follow(live.map((job) => ({ ...job, pods: job.pods.filter(({ metadata }) => !earlier?.has(metadata.name)) })));
+  };
+  try {
+    return await repeatDuring(deploy, look, lookMilliseconds);
+  } catch (error) {
+    failure = error;
+    throw error;
+  } finally {
+    if (earlier !== undefined) await look().catch(() => undefined);
+    await Promise.race([logs?.ended(), sleep(drainMilliseconds, undefined, { ref: false })]);
+    logs?.[Symbol.dispose]();
+    if (failure instanceof Error) failure.message = withoutLogs(failure.message, shown);
+  }
+}
+
+/** A diagnosis without the lines that it quotes from these jobs. */
+function withoutLogs(message: string, jobs: ReadonlySet<string>): string {
+  return message.replace(/^((\S+) .*); its last lines:(?:\n {2}\| .*)+/gm, (whole, cause: string, name: string) =>
+    jobs.has(name) ? `${cause}; its log is above` : whole,
+  );
+}

@@ -1,0 +1,87 @@
+import type { EngineName } from "../../engine/choose-engine.ts";
+import type { Counts, Outputs } from "../../engine/engine.ts";
+import type { ExistingChoice } from "../../engine/inventory/find-home.ts";
+import type { OffNodes } from "../../engine/kubernetes/off-nodes.ts";
+import type { Session } from "../../engine/session/session.ts";
+import type { Stack } from "../../engine/stack-file/load-stack.ts";
+import type { Target } from "../../engine/targets.ts";
+import type { Problem } from "../../plan/util/index.ts";
+import type { Log } from "../../system/output.ts";
+import type { HostCheck } from "../hosts/host-check.ts";
+import type { Checkout, Release } from "../records/release.ts";
+import type { StoreChanges } from "../records/store.ts";
+import type { StackEngine } from "./open-engine.ts";
+
+/** The arguments of every operation: how its stack was selected, and how the engine treats it. */
+export interface StackArguments {
+  readonly stack: string;
+  /** The stack name as given, with organization and project if the Pulumi backend has them: `acme/shop/dev`. */
+  readonly fullStack?: string | undefined;
+  readonly configFile: string | undefined;
+  readonly context?: string | undefined;
+  readonly engine: EngineName | undefined;
+  readonly existing: ExistingChoice | undefined;
+  /** Restricts the change to these targets. @default the whole stack */
+  readonly targets?: readonly Target[] | undefined;
+  readonly timeoutSeconds: number;
+  /** Whether the user has set it. */
+  readonly hasTimeout?: boolean;
+  readonly yes?: boolean | undefined;
+  readonly "allow-empty-volumes"?: boolean | undefined;
+}
+
+/** Arguments that are off unless the user sets them. */
+export type Flags<Name extends string> = { readonly [Key in Name]?: boolean | undefined };
+
+/** The advice of a command, as the hashes of its lines. */
+export interface Advice {
+  readonly all: ReadonlySet<string>;
+  /** The part that was not printed. */
+  readonly omitted: ReadonlySet<string>;
+}
+
+/** One run of an operation: what its steps get. `Own` has the arguments that only this operation takes. */
+export interface Run<Own = object> {
+  readonly options: StackArguments & Own;
+  readonly stack: Stack;
+  readonly log: Log;
+  /** Set by `printEngine`. */
+  readonly engine?: StackEngine;
+  /** Set by `omitKnownAdvice`, and filled by the log. */
+  readonly advice?: Advice;
+  /** Set by `checkHosts`, unless the stack uses an existing cluster. */
+  readonly hosts?: HostCheck;
+  /** Set by `skipUnchangedHosts`, if it has tried to log in to each host. */
+  readonly loginProblems?: readonly Problem[] | undefined;
+  /** Set by `skipUnchangedHosts`, if the run goes on without the hosts. */
+  readonly offNodes?: OffNodes;
+  /** Set with `offNodes`, if steps that only this version of quorum changes wait for a later run. */
+  readonly defersHostSteps?: boolean;
+  /** Set if the app is that of a release instead of the checkout's: what the new release records. */
+  readonly restores?: Pick<Release, "commit" | "checkout" | "config" | "app" | "rollbackTo">;
+  /** Set by `checkCheckout`, in a Git repository, with the deployed release that it was compared with. */
+  readonly checkout?: Checkout | undefined;
+  readonly checkedRelease?: Release | undefined;
+  /** Set if the images are another stack's. */
+  readonly promotedFrom?: string;
+  /** The version of each stored secret that the stack uses, by its key. */
+  readonly secretVersions?: Readonly<Record<string, string>>;
+  /** Set if placeholders stand for the secrets that this account may not read. */
+  readonly hidesSecrets?: boolean;
+  /** What the deployment adds to the store of secrets. */
+  readonly storeChanges?: StoreChanges;
+  /** Set by `checkCapacity`, if it leaves its check to the engine. */
+  readonly checkObjects?: Session["enforcePolicy"];
+  /** Set by `apply`. */
+  readonly outputs?: Outputs;
+  readonly summary?: Counts | undefined;
+}
+
+/** A step returns a new run if it changes the stack's configuration, or has a result for later steps. */
+export type Step = ((run: Run) => Run | Promise<Run>) | ((run: Run) => void | Promise<void>);
+
+/** @param steps with `false` for each one that does not apply */
+export async function runSteps(run: Run, steps: readonly (Step | false)[]): Promise<Run> {
+  for (const step of steps) if (step !== false) run = (await step(run)) ?? run;
+  return run;
+}

@@ -1,0 +1,67 @@
+import { beforeEach, expect, test } from "vitest";
+import { stackLabel } from "../../../components/platform/stack-labels.ts";
+import { waitForCertificates } from "../../../src/operations/deploy/certificates.ts";
+import { parseConfig } from "../../../src/config/parse.ts";
+import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
+import { stackSections } from "../../support/stack-sections.ts";
+import { shortenPauses } from "../../support/short-pauses.ts";
+
+beforeEach(shortenPauses);
+
+const config = parseConfig(stackSections("rented"));
+const condition = (status: string, message = "") => ({ conditions: [{ type: "Ready", status, message }] });
+const certificate = (name: string, status = "True") => ({
+  kind: "Certificate",
+  metadata: { name },
+  spec: { dnsNames: [`${name}.example.com`] },
+  status: condition(status, "not issued"),
+});
+
+/** @param manager the field manager that has applied the stack */
+function wait(more: object[] = [], manager = "quorum") {
+  const items = [certificate("grafana"), certificate("metricsdemo"), ...more];
+  const managedFields = [{ manager, operation: "Apply" }];
+  const metadata = { name: "allow-dns", labels: { [stackLabel]: "prod" }, managedFields };
+  const kubectl = {
+    get: () => Promise.resolve([{ kind: "NetworkPolicy", metadata }]),
+    call: () => Promise.resolve(JSON.stringify({ items })),
+  };
+  return waitForCertificates(kubectl as unknown as Kubectl, config, "prod", 0, () => undefined);
+}
+
+test("it succeeds only if every hostname has a certificate", async () => {
+  await wait([certificate("pay")]);
+  await expect(wait()).rejects.toThrow(/:\n {2}pay.example.com: cert-manager has not requested one$/);
+});
+
+test("it requires none after a handover, as up has not applied the hostnames", async () => {
+  await expect(wait([], "kustomize-controller")).resolves.toBeUndefined();
+});
+
+test("the reason is that of the challenge, else of the issuer, else of the certificate", async () => {
+  const pending = certificate("pay", "False");
+  const challenge = { kind: "Challenge", spec: { dnsName: "pay.example.com" }, status: { reason: "no such host" } };
+  const issuer = {
+    kind: "ClusterIssuer",
+    metadata: { name: "letsencrypt" },
+    spec: {},
+    status: condition("False", "invalid contact"),
+  };
+  await expect(wait([pending, challenge])).rejects.toThrow("pay.example.com: no such host");
+  await expect(wait([pending, issuer])).rejects.toThrow("pay.example.com: invalid contact");
+  await expect(wait([pending])).rejects.toThrow("pay.example.com: not issued");
+});
+
+test("after a new certificate, it outlasts the two seconds for which Traefik delays a reload", async () => {
+  let reads = 0;
+  let isServed = false;
+  const call = () => {
+    const isIssued = ++reads > 1;
+    if (isIssued) setTimeout(() => (isServed = true), 2000);
+    const items = [certificate("grafana"), certificate("metricsdemo"), certificate("pay", isIssued ? "True" : "False")];
+    return Promise.resolve(JSON.stringify({ items }));
+  };
+  const kubectl = { get: () => Promise.resolve([]), call };
+  await waitForCertificates(kubectl as unknown as Kubectl, config, "prod", 600, () => undefined);
+  expect(isServed).toBe(true);
+});

@@ -1,0 +1,42 @@
+import { expect, test } from "vitest";
+import { OldPods, type PodEvent } from "../../../src/operations/deploy/killed-pods.ts";
+import { parseConfig } from "../../../src/config/parse.ts";
+import { object } from "../../support/engine-objects.ts";
+import { shopSections } from "../../support/shop-stack.ts";
+
+const web = { image: "registry.example.com/shop:1.0.0", port: 8000 };
+const { services } = parseConfig(shopSections({ services: { web, worker: { like: "web" } } }));
+const time = (seconds: number) => new Date(seconds * 1000).toISOString();
+
+/** A pod that was deleted at second 0. */
+function event(app: string, grace: number, terminated?: object): PodEvent {
+  const pod = object("Pod", app, {
+    metadata: { uid: app, labels: { app }, deletionTimestamp: time(terminated ? 0 : grace) },
+    spec: { terminationGracePeriodSeconds: grace, containers: [{ name: app }] },
+    status: { containerStatuses: [{ name: app, state: terminated ? { terminated } : { running: {} } }] },
+  });
+  return { type: terminated ? "DELETED" : "MODIFIED", object: pod };
+}
+
+test.each([
+  ["at the end of its grace period", { exitCode: 137, reason: "Error", finishedAt: time(30) }, 1],
+  ["for its memory", { exitCode: 137, reason: "OOMKilled", finishedAt: time(30) }, 0],
+  ["long before that", { exitCode: 137, reason: "Error", finishedAt: time(3) }, 0],
+  ["by its own exit", { exitCode: 0, reason: "Completed", finishedAt: time(29) }, 0],
+])("a worker that ends %s", (_title, terminated, count) => {
+  const pods = new OldPods(services);
+  pods.see(event("worker", 30));
+  expect(pods.awaited(1000)).toEqual(["worker"]);
+  pods.see(event("worker", 30, terminated));
+  const warning: unknown = expect.stringMatching(
+    /killed after its grace period of 30 s.*services.worker.gracePeriodSeconds/,
+  );
+  expect([pods.awaited(31_000), pods.lines(31_000)]).toEqual([[], Array.from({ length: count }, () => warning)]);
+});
+
+test("neither a server nor a long grace period is waited for, and only the worker is mentioned", () => {
+  const pods = new OldPods(services);
+  pods.see(event("web", 30));
+  pods.see(event("worker", 600));
+  expect([pods.awaited(1000), pods.lines(1000)]).toEqual([[], [expect.stringContaining("worker is still finishing")]]);
+});

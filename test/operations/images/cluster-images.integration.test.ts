@@ -1,0 +1,187 @@
+import { spawn } from "node:child_process";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { imageVariable } from "../../../components/image/context-hash.ts";
+import { registryProgram } from "../../../src/local/registry-program.ts";
+import { Repository } from "../../../src/oci/repository.ts";
+import { clusterRegistryConfig, registryPaths } from "../../../src/plan/platform/index.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { freePort } from "../../support/free-port.ts";
+import { type CommandRun, installedCopy } from "../../support/installed-copy.ts";
+import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
+
+const runInClone = installedCopy();
+
+const stack = {
+  edition: 4,
+  controlPlane: {
+    ...{ mode: "kubeadm", kubernetesVersion: "1.37.2", clusterName: "shop", ssh: { agent: true } },
+    hosts: { a: { address: "192.0.2.11" } },
+  },
+  images: { builds: { web: { context: "app" } } },
+  services: { web: { image: "web", port: 8080 } },
+  monitoring: { prometheus: { enabled: false }, metricsServer: { enabled: false } },
+};
+
+/** Like a real build, it gives the same files another digest each time. Its image has a base layer, and one with the file `code`. */
+const docker = `case "$1" in
+  build) ! grep -q broken app/code;;
+  save)
+    cp app/code "$(dirname "$3")"; cd "$(dirname "$3")"; echo base > base
+    id() { sha256sum "$1" | cut -c1-64; }
+    echo '{"author": "'$$'", "rootfs": {"diff_ids": ["sha256:'$(id base)'", "sha256:'$(id code)'"]}}' > config
+    echo '[{"Config": "config", "Layers": ["base", "code"]}]' > manifest.json
+    tar -cf "$3" manifest.json config base code;;
+esac`;
+
+/** A new server, whose cluster forwards to a real distribution with the shipped configuration. */
+async function newServer() {
+  const [directory, port, program] = [temporaryDirectory(), await freePort(), await registryProgram(console.log)];
+  const [data, config, events] = [join(directory, "data"), join(directory, "config.yml"), join(directory, "events")];
+  writeFileSync(
+    config,
+    clusterRegistryConfig().replace(registryPaths.data, data).replace(":5000", `127.0.0.1:${port}`),
+  );
+  const child = spawn(program, ["serve", config], { stdio: "ignore", env: { OTEL_TRACES_EXPORTER: "none" } });
+  onTestFinished(() => void child.kill());
+  await vi.waitFor(() => fetch(`http://127.0.0.1:${port}/v2/`), { timeout: 60_000 });
+  // Commands prefer the kubectl of the cache to that on the PATH.
+  vi.stubEnv("XDG_CACHE_HOME", directory);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { cluster } = await fakeKubectl();
+  const isInstalled = (): boolean => scripts.some((script) => /^echo quorum-step/m.test(script));
+  const scripts: string[] = await fakeSsh((_, script) =>
+    !isInstalled() && /^sed .+ \S+admin\.conf$/m.test(script) ? { code: 1, text: "" } : undefined,
+  );
+  fakeProgram(
+    "kubectl",
+    `case "$*" in
+  *"port-forward -n registry pod/built-images-0 :5000"*)
+    [ -e ${cluster.directory}/Deployment_apps_web ] || echo "connected before the app" >> ${events}
+    echo "Forwarding from 127.0.0.1:${port} -> 5000"; exec sleep 600;;
+  *"exec -n registry built-images-0 -- registry garbage-collect"*) exec ${program} garbage-collect ${config};;
+esac
+PATH='${process.env["PATH"] ?? ""}' exec kubectl "$@"`,
+  );
+  fakeProgram("ssh-keygen", "");
+  fakeProgram("docker", `[ "$1" != build ] || echo build >> ${events}\n${docker}`);
+  const repository = new Repository(`127.0.0.1:${port}`, "quorum/web");
+  const named = (name: RegExp) => cluster.objects.filter(({ kind, metadata }) => name.test(`${kind}/${metadata.name}`));
+  const digest = (): string => /sha256:\w+/.exec(JSON.stringify(named(/^Deployment\/web$/)))?.[0] ?? "";
+  return {
+    ...{ cluster, data, port, named, digest, scripts, isInstalled },
+    run: (line: string, code: string, files = {}, env = {}): Promise<CommandRun> => {
+      writeFileSync(events, "");
+      const app = { "app/Dockerfile": "FROM scratch\nUSER 10001\n", "app/code": code };
+      return runInClone(line, { "Pulumi.live.yaml": stack, "cluster.live.yaml": "format: 1\n", ...app, ...files }, env);
+    },
+    events: (): string[] => readFileSync(events, "utf8").split("\n").slice(0, -1),
+    blobs: (): number =>
+      readdirSync(data, { recursive: true }).filter((name) => /blobs.*data$/.test(String(name))).length,
+    /** The layers that a host would pull for the app. */
+    pull: async (): Promise<string[]> => {
+      const { layers = [] } = (await repository.manifest(digest()))?.manifest ?? {};
+      return Promise.all(
+        layers.map(async (layer) =>
+          gunzipSync(await repository.blob(layer.digest))
+            .toString()
+            .trim(),
+        ),
+      );
+    },
+  };
+}
+
+function expectOutput({ code, text }: CommandRun, output: string, exitCode = 0): void {
+  expect(text).toContain(output);
+  expect(code, text).toBe(exitCode);
+}
+
+test("a stack without a registry keeps the images of its releases in its cluster", async () => {
+  const { cluster, run, events, named, pull, digest, blobs, ...server } = await newServer();
+  const up = "up --stack live";
+  expectOutput(await run("preview --stack live", "one"), "up builds and pushes it");
+  expect(events()).toEqual([]);
+  expect((await run(up, "broken")).code).toBe(1);
+  expect([events(), server.isInstalled()]).toEqual([["build"], false]);
+
+  expectOutput(await run(up, "one"), "image web: sent 2 of 2 layers");
+  expect([events(), await pull()]).toEqual([
+    ["build", "connected before the app"],
+    ["base", "one"],
+  ]);
+  const steps = server.scripts
+    .join()
+    .split("QUORUM_END")
+    .map((text) => Buffer.from(text, "base64").toString());
+  const onHost = steps
+    .join()
+    .split("\n")
+    .filter((line) => line.includes("10.96.0.5"))
+    .join();
+  expect(onHost).toContain('server = "http://10.96.0.5:5000"');
+  expect(onHost).toContain("daddr 10.96.0.5 drop");
+  expect(named(/^Service\/built-images$/)).toMatchObject([{ spec: { type: "ClusterIP", clusterIP: "10.96.0.5" } }]);
+  const first = digest();
+
+  expectOutput(await run(up, "two"), "image web: sent 1 of 2 layers");
+  expectOutput(await run("rollback --stack live", "two"), "rolling back to release 1");
+  expect([digest(), await pull(), blobs()]).toEqual([first, ["base", "one"], 7]);
+
+  // Release 2 expires. The new clone has the files of an image that the registry has.
+  cluster.remove(...named(/^ConfigMap\/quorum-release-.*\D2$/));
+  expectOutput(await run(up, "one"), "deleted 1 image that no kept release uses");
+  expect([events(), digest(), await pull(), blobs()]).toEqual([[], first, ["base", "one"], 4]);
+
+  // Pulumi's engine runs this command. The deleted layer travels again, and the base is taken from the other build.
+  const worker = {
+    imageName: "registry.quorum.internal/quorum/worker:live",
+    registryNamespace: "registry",
+    build: { context: "app" },
+  };
+  const built = await run(
+    "build-image",
+    "two",
+    { ".quorum/live.kubeconfig": "{}" },
+    { [imageVariable]: JSON.stringify(worker) },
+  );
+  expectOutput(built, "image worker: sent 1 of 2 layers");
+  expect(built.text).toMatch(/^registry\.quorum\.internal\/quorum\/worker@sha256:\w{64}\n/);
+
+  rmSync(server.data, { recursive: true });
+  expectOutput(await run("rollback 1 --stack live", "one"), "of release 1 is no longer in the registry", 1);
+  const last = await run(up, "one");
+  expectOutput(last, "image web: sent 2 of 2 layers");
+  expect(await pull()).toEqual(["base", "one"]);
+
+  // An operation on hosts builds nothing, but pushes the copy of the clone that has built the image.
+  rmSync(server.data, { recursive: true });
+  const waiting = { image: `web@${digest()}`, state: { waiting: { reason: "ImagePullBackOff" } } };
+  const pod = (name: string, kind: string) => ({
+    kind: "Pod",
+    metadata: { name, namespace: "apps", ownerReferences: [{ kind }] },
+    status: { containerStatuses: [waiting] },
+  });
+  cluster.put(pod("web", "ReplicaSet"), pod("migrate", "Job"));
+  const script = join(temporaryDirectory(), "repair.mjs");
+  writeFileSync(
+    script,
+    `import { cpSync } from "node:fs";
+cpSync(${JSON.stringify(join(last.root, ".quorum"))}, ".quorum", { recursive: true });
+const { Stack } = requireQuorum("src/engine/stack-file/load-stack.ts");
+const { repairRegistry } = requireQuorum("src/operations/images/cluster-images.ts");
+await repairRegistry({ stack: new Stack({ stack: "live" }), log: console.log });`,
+  );
+  const pinned = { context: "app", digest: digest() };
+  const running = { "Pulumi.live.yaml": { ...stack, images: { builds: { web: pinned, other: pinned } } } };
+  expectOutput(await runInClone("", running, {}, script), "warning: image other was lost with the registry");
+  expect(await pull()).toEqual(["base", "one"]);
+  expect(named(/^Pod\//)).toMatchObject([{ metadata: { name: "migrate" } }]);
+
+  const outside = { ...stack, images: { registry: `127.0.0.1:${server.port}`, builds: { web: pinned } } };
+  expectOutput(await run(up, "one", { "Pulumi.live.yaml": outside }), "is deployed");
+  expect(named(/built-images/)).toEqual([]);
+});
