@@ -14,7 +14,7 @@ import { deleteFailed } from "../planner/failed-jobs.ts";
 import { OneOffJobs, rememberEnded } from "../planner/one-off.ts";
 import { readRefusals, refusalError } from "../kubernetes/rejections.ts";
 import { rollsBack, readGoodStates } from "../kubernetes/last-good.ts";
-import { restoreByApply, waitOrRollBack } from "../rollout/rollback.ts";
+import { waitOrRollBack } from "../rollout/rollback.ts";
 import { deletedOf, type Removal } from "../inventory/removals.ts";
 import { releaseReplicas } from "../inventory/scale.ts";
 import { timed } from "../../system/phases.ts";
@@ -25,6 +25,7 @@ import type { VisitorRequest } from "../diagnosis/visitor-requests.ts";
 import { AnswerWatch } from "../rollout/answers.ts";
 import { reportUnready, runsPods } from "../rollout/workload-tasks.ts";
 import type { OffNodes } from "../kubernetes/off-nodes.ts";
+import { directWriter } from "./direct-writer.ts";
 
 export interface ApplySettings extends WatchSettings {
   readonly lease: Lease;
@@ -86,11 +87,11 @@ export async function applyPlan(
   const goodStates = await readGoodStates(kubectl, rollbackStates(plan.changes));
   const changes = new Map(plan.changes.map((change) => [change.desired, change]));
   const assertLease = () => lease.assertHeld();
-  const restore = restoreByApply(kubectl, plan.changes);
+  const writer = directWriter(kubectl, plan.changes, settings.timeoutSeconds);
   const jobs = new OneOffJobs(kubectl, home, plan.changes, during);
   const others = plan.changes.map(({ object }) => identityOf(object));
   const answers = await AnswerWatch.start(settings, plan.changes);
-  const waiting = { others, ...settings, answers, assertLease, jobs, before: goodStates, restore };
+  const waiting = { others, ...settings, answers, assertLease, jobs, before: goodStates, writer };
   const wait = (objects: readonly DesiredObject[]) => {
     const { ended } = jobs;
     const existing = objects.filter(({ key }) => !ended.has(key));

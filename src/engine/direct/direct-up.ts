@@ -16,12 +16,13 @@ import { OneOffJobs, rememberEnded } from "../planner/one-off.ts";
 import { noteRead } from "./read-ahead.ts";
 import { countChanges, nothingToChange, changeLines, summarize } from "../planner/report.ts";
 import { claimOf, type Evaluation, evaluate, openCluster, type Session } from "../session/session.ts";
-import { restoreByApply, waitOrRollBack } from "../rollout/rollback.ts";
+import { waitOrRollBack } from "../rollout/rollback.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
 import { pendingOf } from "../rollout/wait.ts";
 import { paintChange } from "../../system/terminal.ts";
 import { pushImages } from "./push-images.ts";
 import { deletedOf } from "../inventory/removals.ts";
+import { directWriter } from "./direct-writer.ts";
 
 /** The result of deploying a stack. */
 export interface UpResult {
@@ -100,7 +101,7 @@ async function applyObjects(
   const pending = pendingOf(live).map(({ object }) => object);
   if (pending.length > 0) {
     // An earlier run's change may only fail now; only the cluster still has the state from before that run.
-    const restore = restoreByApply(kubectl, plan.changes);
+    const writer = directWriter(kubectl, plan.changes, timeoutSeconds);
     const assertLease = () => lease.assertHeld();
     const jobs = new OneOffJobs(kubectl, home, plan.changes, inventory);
     const awaited = live.filter((object) => servingKinds.has(object.kind) || pending.includes(object));
@@ -114,7 +115,7 @@ async function applyObjects(
       assertLease,
       jobs,
       before: new Map(),
-      restore,
+      writer,
     });
   }
   const hasCreated =

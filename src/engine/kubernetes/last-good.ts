@@ -106,3 +106,12 @@ function withoutHash(template: LivePodTemplate): LivePodTemplate {
   const { metadata = {} } = template;
   return { ...template, metadata: { ...metadata, labels: withoutKeys(metadata.labels ?? {}, "pod-template-hash") } };
 }
+
+export function withContent(file: KubeObject, then: KubeObject): KubeObject {
+  return { ...(withoutKeys(file, "data", "binaryData") as unknown as KubeObject), ...contentOf(then) };
+}
+
+export function contentOf(file: KubeObject): { data?: unknown; binaryData?: unknown } {
+  const { data, binaryData } = file;
+  return { ...(data === undefined ? {} : { data }), ...(binaryData === undefined ? {} : { binaryData }) };
+}

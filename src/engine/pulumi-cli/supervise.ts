@@ -11,12 +11,13 @@ import { managesGeneratedLabels, withUnmanagedLabels } from "../planner/one-off.
 import { kubectlFieldsLines } from "../planner/report.ts";
 import { deleteUnstarted } from "../planner/unstarted-migrations.ts";
 import { AnswerWatch } from "../rollout/answers.ts";
-import { restoreByReplace, type RollbackSettings, waitOrRollBack } from "../rollout/rollback.ts";
+import { type RollbackSettings, waitOrRollBack } from "../rollout/rollback.ts";
 import { identityOf, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
 import { unknown } from "../runtime/registration.ts";
 import { openCluster, type Session } from "../session/session.ts";
 import { type CheckedStack, findWorkloads } from "./check-stack.ts";
 import { diagnoseDuring } from "./pulumi-diagnosis.ts";
+import { pulumiWriter } from "./pulumi-writer.ts";
 
 /** Prints what a preview of Pulumi's does not show: fields from kubectl, and data that are deleted with their objects. */
 export async function reportChecks({ log }: Session, { cluster }: CheckedStack): Promise<void> {
@@ -108,14 +109,14 @@ async function checkWorkloads(
     rollsBack(workload) || (failure === undefined && annotationsOf(workload)["pulumi.com/skipAwait"] !== "true");
   try {
     const workloads = await kubectl.get(objects.filter(({ kind }) => servingKinds.has(kind)));
-    const restore = restoreByReplace(kubectl);
+    const writer = pulumiWriter(kubectl);
     await waitOrRollBack(workloads.filter(isAwaited), {
       kubectl,
       log,
       timeoutSeconds,
       services,
       offNodes,
-      restore,
+      writer,
       others: objects,
       ...earlier,
     });

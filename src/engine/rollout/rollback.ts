@@ -1,18 +1,16 @@
 import { knownImages } from "../../config/read-known-images.ts";
 import { claimUsers } from "../../plan/workloads/index.ts";
-import type { ObjectChange } from "../planner/changes.ts";
-import { hasReason, type Kubectl, LiveObjects, NoResponseError } from "../kubernetes/kubectl.ts";
-import { followsRelease, type GoodState, rollsBack, servingTemplate } from "../kubernetes/last-good.ts";
+import { type Kubectl, LiveObjects, NoResponseError } from "../kubernetes/kubectl.ts";
+import { contentOf, followsRelease, type GoodState, rollsBack, servingTemplate } from "../kubernetes/last-good.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
 import { NotReadyError, type WaitSettings, waitUntilReady } from "./wait.ts";
-import { withoutKeys } from "../../plan/util/index.ts";
-import { type LivePodTemplate, templateOf, withTemplate, statusOf } from "../kubernetes/live-fields.ts";
+import { type LivePodTemplate, templateOf, statusOf } from "../kubernetes/live-fields.ts";
+import type { RollbackWriter } from "./rollback-writer.ts";
 
 export interface RollbackSettings extends WaitSettings {
   /** Workloads that were good before the run, by key. */
   readonly before: ReadonlyMap<string, GoodState>;
-  /** Restores a workload's template, and the content of its files that have changed since. */
-  readonly restore: (workload: KubeObject, goodStates: GoodState) => Promise<void>;
+  readonly writer: RollbackWriter;
 }
 
 /**
@@ -37,7 +35,7 @@ export async function waitOrRollBack(objects: readonly KubeObject[], settings: R
 
 /** Restores all workloads before it waits for any, as visitors may be waiting too. Returns one line per workload. */
 async function rollBack(failed: readonly KubeObject[], settings: RollbackSettings): Promise<string[]> {
-  const { kubectl, log, restore } = settings;
+  const { kubectl, log, writer } = settings;
   const lines: string[] = [];
   const restored: { workload: KubeObject; revision: string }[] = [];
   const noteFailure = (workload: KubeObject, error: unknown) => {
@@ -57,7 +55,7 @@ async function rollBack(failed: readonly KubeObject[], settings: RollbackSetting
     const revision = `its last working revision (image ${imagesOf(goodState.template).replaceAll(/(@sha256:\w{12})\w+/g, "$1")})`;
     log(`rolling ${nameOf(workload)} back to ${revision}`);
     try {
-      await restore(workload, goodState);
+      await writer.revert(workload, goodState);
       await removeBadPods(kubectl, workload);
       restored.push({ workload, revision });
     } catch (error) {
@@ -138,52 +136,4 @@ async function removeBadPods(kubectl: Kubectl, workload: KubeObject): Promise<vo
 function imagesOf(template: LivePodTemplate): string {
   const { containers = [] } = template.spec ?? {};
   return containers.map(({ image }) => image ?? "unknown").join(", ");
-}
-
-/** Rolls back by server-side apply, so that quorum still owns all fields and the next run can remove any that are restored here. */
-export function restoreByApply(kubectl: Kubectl, changes: readonly ObjectChange[]): RollbackSettings["restore"] {
-  const desired = new Map(changes.map(({ object }) => [keyOf(identityOf(object)), object]));
-  return async (workload, { template, files }) => {
-    const object = desired.get(keyOf(identityOf(workload)));
-    if (object === undefined) return;
-    const contents = files.flatMap((file) => {
-      const now = desired.get(keyOf(identityOf(file)));
-      return now === undefined || now["immutable"] === true ? [] : [withContent(now, file)];
-    });
-    await kubectl.apply([...contents, withTemplate(object, template)], { dryRun: false });
-  };
-}
-
-/**
- * Rolls back with the field manager that Pulumi's provider uses without server-side apply: its next update takes ownership of that
- * manager's fields.
- */
-export function restoreByReplace(kubectl: Kubectl): RollbackSettings["restore"] {
-  return async (workload, { template, files }) => {
-    for (let attempt = 1; ; attempt++) {
-      const now = await kubectl.get([identityOf(workload), ...files.map(identityOf)]);
-      const then = new Map(files.map((file) => [keyOf(identityOf(file)), file]));
-      const restored = now.flatMap((object): KubeObject[] => {
-        const file = then.get(keyOf(identityOf(object)));
-        if (file === undefined) return [withTemplate(object, template)];
-        return object["immutable"] === true ? [] : [withContent(object, file)];
-      });
-      try {
-        await kubectl.replace(restored, { dryRun: false, manager: "pulumi-kubernetes" });
-        return;
-      } catch (error) {
-        // A controller may have written the object since we read it.
-        if (!hasReason(error, "Conflict") || attempt === 5) throw error;
-      }
-    }
-  };
-}
-
-function withContent(file: KubeObject, then: KubeObject): KubeObject {
-  return { ...(withoutKeys(file, "data", "binaryData") as unknown as KubeObject), ...contentOf(then) };
-}
-
-function contentOf(file: KubeObject): { data?: unknown; binaryData?: unknown } {
-  const { data, binaryData } = file;
-  return { ...(data === undefined ? {} : { data }), ...(binaryData === undefined ? {} : { binaryData }) };
 }

@@ -1,14 +1,12 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { readGoodStates, referredFiles } from "../../../src/engine/kubernetes/last-good.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
-import {
-  restoreByApply,
-  restoreByReplace,
-  type RollbackSettings,
-  waitOrRollBack,
-} from "../../../src/engine/rollout/rollback.ts";
+import { waitOrRollBack } from "../../../src/engine/rollout/rollback.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { desired, object } from "../../support/engine-objects.ts";
+import type { RollbackWriter } from "../../../src/engine/rollout/rollback-writer.ts";
+import { directWriter } from "../../../src/engine/direct/direct-writer.ts";
+import { pulumiWriter } from "../../../src/engine/pulumi-cli/pulumi-writer.ts";
 
 beforeEach(() =>
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "performance", "Date"] }),
@@ -59,7 +57,7 @@ const config = (data: Record<string, string>, more: object = {}) =>
   object("ConfigMap", "web-config", { namespace: "apps", data, ...more });
 
 /** Waits in a cluster where the rollout is stuck, and every restored template becomes ready immediately. */
-async function run(cluster: FakeCluster, before: KubeObject[], restore?: RollbackSettings["restore"]) {
+async function run(cluster: FakeCluster, before: KubeObject[], revert?: RollbackWriter["revert"]) {
   const said: string[] = [];
   const expected = workload({ template: bad });
   const changes = [expected, config({ a: "2" })].map((each) => ({
@@ -74,7 +72,7 @@ async function run(cluster: FakeCluster, before: KubeObject[], restore?: Rollbac
     log: (line) => said.push(line),
     timeoutSeconds: 300,
     before: states,
-    restore: restore ?? restoreByApply(cluster.kubectl, changes),
+    writer: { ...directWriter(cluster.kubectl, changes, 300), ...(revert && { revert }) },
   }).then(
     () => "ready",
     (error: unknown) => (error as Error).message,
@@ -225,7 +223,7 @@ describe("a rollout that an earlier run started is rolled back to the revision t
 describe("under the Pulumi CLI", () => {
   test("template and files are restored with its provider's field manager, with a retry on conflict", async () => {
     const cluster = new FakeCluster([workload({ template: bad }), config({ a: "2", b: "2" })]);
-    await restoreByReplace(cluster.kubectl)(workload({ template: bad }), {
+    await pulumiWriter(cluster.kubectl).revert(workload({ template: bad }), {
       template: good,
       files: [config({ a: "1" })],
     });
@@ -239,7 +237,7 @@ describe("under the Pulumi CLI", () => {
 
   test("an immutable file is unchanged", async () => {
     const cluster = new FakeCluster([workload({ template: bad }), config({ a: "1" }, { immutable: true })]);
-    await restoreByReplace(cluster.kubectl)(workload({}), { template: good, files: [config({ a: "1" })] });
+    await pulumiWriter(cluster.kubectl).revert(workload({}), { template: good, files: [config({ a: "1" })] });
     expect(cluster.writes[0]?.objects.map(({ kind }) => kind)).toEqual(["Deployment"]);
   });
 });

@@ -8,6 +8,7 @@ import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { shortenPauses } from "../../support/short-pauses.ts";
+import { directWriter } from "../../../src/engine/direct/direct-writer.ts";
 
 beforeEach(shortenPauses);
 
@@ -40,7 +41,13 @@ describe("an API server that is down", () => {
     await read(kubectl);
     const metadata = { annotations: { "quorum.dev/rollback": "true" } };
     const web = object("Deployment", "web", { apiVersion: "apps/v1", namespace: "apps", metadata });
-    const wait = { kubectl, log: vi.fn(), timeoutSeconds: 300, before: new Map(), restore: vi.fn() };
+    const wait = {
+      kubectl,
+      log: vi.fn(),
+      timeoutSeconds: 300,
+      before: new Map(),
+      writer: directWriter(kubectl, [], 300),
+    };
     expect(await failureOf(() => waitOrRollBack([web], wait))).toMatch(/is unreachable .*\n.*nothing was rolled back/);
   });
 
