@@ -55,6 +55,20 @@ export function sourceCopy(): RunInClone {
   );
 }
 
+export const projectText = (installed: string): string =>
+  `name: shop\nruntime: nodejs\nmain: ${join(installed, "index.ts")}\nconfig: { quorum:owner: shop-1 }\n`;
+
+export const stackText = (sections: Sections): string =>
+  stringify({ config: Object.fromEntries(Object.entries(sections).map(([key, value]) => [`quorum:${key}`, value])) });
+
+/** The environment of a clone that has neither a login nor a network. */
+export function cloneVariables(root: string): Record<string, string> {
+  const noLogin = { PULUMI_HOME: join(root, ".pulumi"), PULUMI_BACKEND_URL: "", PULUMI_ACCESS_TOKEN: "" };
+  // Nothing listens there, so no public registry or chart site is asked.
+  const offline = { HTTPS_PROXY: "http://127.0.0.1:1", NO_PROXY: "", no_proxy: "" };
+  return { ...noLogin, ...offline, CI: "true" };
+}
+
 function inClones(
   installed: string,
   run: (
@@ -63,17 +77,17 @@ function inClones(
     script?: string,
   ) => Promise<ProcessResult>,
 ): RunInClone {
-  const project = `name: shop\nruntime: nodejs\nmain: ${join(installed, "index.ts")}\nconfig: { quorum:owner: shop-1 }\n`;
-  const textOf = (sections: Sections) =>
-    stringify({ config: Object.fromEntries(Object.entries(sections).map(([key, value]) => [`quorum:${key}`, value])) });
   return async (line, files, env = {}, script) => {
-    const texts = Object.entries(files).map(([name, file]) => [name, typeof file === "string" ? file : textOf(file)]);
-    const { root } = temporaryWorkspace({ "Pulumi.yaml": project, ...(Object.fromEntries(texts) as object) });
+    const texts = Object.entries(files).map(([name, file]) => [
+      name,
+      typeof file === "string" ? file : stackText(file),
+    ]);
+    const { root } = temporaryWorkspace({
+      "Pulumi.yaml": projectText(installed),
+      ...(Object.fromEntries(texts) as object),
+    });
     for (const name of Object.keys(files)) if (name.startsWith(".quorum/")) chmodSync(join(root, name), 0o600);
-    const noLogin = { PULUMI_HOME: join(root, ".pulumi"), PULUMI_BACKEND_URL: "", PULUMI_ACCESS_TOKEN: "" };
-    // Nothing listens there, so no public registry or chart site is asked.
-    const offline = { HTTPS_PROXY: "http://127.0.0.1:1", NO_PROXY: "", no_proxy: "" };
-    const variables = { ...noLogin, ...offline, CI: "true", NODE_COMPILE_CACHE: join(installed, "compiled"), ...env };
+    const variables = { ...cloneVariables(root), NODE_COMPILE_CACHE: join(installed, "compiled"), ...env };
     const { code, stdout, stderr } = await run(line.split(" "), { cwd: root, env: variables }, script);
     return { code, text: stdout + stderr, root };
   };

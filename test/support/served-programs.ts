@@ -10,7 +10,7 @@ import { temporaryDirectory } from "./temporary-files.ts";
  * Replaces a program with a function of the test, until that ends. A command in the test's process calls the function directly. Other
  * callers get a shell script, as starting Node for each call would take most of their time.
  */
-async function serveProgram(name: string, readsInput: string, respond: ServedProgram["respond"]): Promise<void> {
+export async function serveProgram(name: string, readsInput: string, respond: ServedProgram["respond"]): Promise<void> {
   const server = createServer((socket) => {
     let request = "";
     socket.setEncoding("utf8").on("error", () => undefined);

@@ -17,14 +17,19 @@ export interface StoredObject {
 export interface Response {
   readonly code: number;
   readonly text: string;
+  /** Whether the program then runs until it is killed. Only commands in the test's process see that. */
+  readonly keepsRunning?: boolean;
 }
 
 /** A workload with this word in its specification never becomes ready, and such a Job fails. */
 export const broken = "never-ready";
 
 const verbs = /^(get|apply|create|replace|delete|patch|config|version|auth|proxy)$/;
-const keyOf = ({ kind, metadata }: StoredObject): string => [kind, metadata.namespace, metadata.name].join("_");
-const json = (value: unknown): Response => ({ code: 0, text: value === undefined ? "" : `${JSON.stringify(value)}\n` });
+export const keyOf = ({ kind, metadata }: StoredObject): string => [kind, metadata.namespace, metadata.name].join("_");
+export const json = (value: unknown): Response => ({
+  code: 0,
+  text: value === undefined ? "" : `${JSON.stringify(value)}\n`,
+});
 
 /** A cluster for whole commands: each object is a file in a directory, and is ready at once. */
 export class StoredCluster {
@@ -114,10 +119,10 @@ function withStatus(object: StoredObject): StoredObject {
   return { ...object, metadata, ...bound, status };
 }
 
-const pluralOf = (kind: string): string => `${kind.toLowerCase().replace(/y$/, "ie").replace(/s$/, "se")}s`;
+export const pluralOf = (kind: string): string => `${kind.toLowerCase().replace(/y$/, "ie").replace(/s$/, "se")}s`;
 
 /** Selects keys by the resource types of a command, such as `pvc,jobs.batch`. */
-function isOfKinds(types: string): (key: string) => boolean {
+export function isOfKinds(types: string): (key: string) => boolean {
   const kinds = types
     .split(",")
     .map((each) => each.replace(/\..*/, "").replace(/^pvc$/, "persistentvolumeclaim").toLowerCase());
@@ -128,7 +133,7 @@ function isOfKinds(types: string): (key: string) => boolean {
 }
 
 /** Whether the name, namespace and selector of a command select an object. */
-function matches({ kind, metadata }: StoredObject, args: readonly string[]): boolean {
+export function matches({ kind, metadata }: StoredObject, args: readonly string[]): boolean {
   const [, , name = "-"] = args;
   const option = (...names: string[]) => args.find((_, index) => names.includes(args[index - 1] ?? ""));
   const labels = { ...metadata.labels, ...(kind === "Namespace" && { "kubernetes.io/metadata.name": metadata.name }) };

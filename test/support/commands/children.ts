@@ -24,15 +24,18 @@ function findServed(file: string, { env = process.env }: SpawnOptions): ServedPr
 /** What `spawn` would return for the program's script. A deployment calls kubectl a hundred times, and each process takes milliseconds. */
 function callServed({ readsInput, respond }: ServedProgram, args: readonly string[]): ChildProcess {
   const [stdin, stdout, stderr] = [new PassThrough(), new PassThrough(), new PassThrough()];
-  const child = Object.assign(new EventEmitter(), { stdin, stdout, stderr, kill: () => stdin.end() });
+  const killed = Promise.withResolvers<unknown>();
+  const kill = () => killed.resolve(stdin.end());
+  const child = Object.assign(new EventEmitter(), { stdin, stdout, stderr, kill });
   const closed = Promise.all([once(stdout, "close"), once(stderr, "close")]);
   const run = async () => {
     const input = args.join(" ").includes(readsInput) ? await text(stdin) : "";
     stdin.resume();
     await setImmediate();
     // The script's shell drops the last line breaks too.
-    const { code, text: printed } = respond(args, input.replace(/\n+$/, ""));
+    const { code, text: printed, keepsRunning } = respond(args, input.replace(/\n+$/, ""));
     (code === 0 ? stdout : stderr).write(printed);
+    if (keepsRunning === true) await killed.promise;
     for (const stream of [stdout, stderr]) stream.end().resume();
     await closed;
     for (const event of ["exit", "close"]) child.emit(event, code, null);
@@ -52,8 +55,10 @@ export function createChildProcesses(output: Readonly<Record<1 | 2, Writable>>, 
     const numbered = streams.map((stream, fd) => (stream === "inherit" ? fd : stream));
     const targets = numbered.map((stream) => (stream === 1 || stream === 2 ? output[stream] : undefined));
     const stdio = numbered.map((stream, fd) => (stream === 0 ? "ignore" : targets[fd] ? "pipe" : stream));
-    const served = findServed(file, options);
-    const child = served ? callServed(served, args) : childProcess.spawn(file, args, { ...options, stdio });
+    // A shell starts `kubectl proxy`.
+    const [program = "", ...words] = file === "/bin/sh" && args.includes("proxy") ? args.slice(3) : [file, ...args];
+    const served = findServed(program, options);
+    const child = served ? callServed(served, words) : childProcess.spawn(file, args, { ...options, stdio });
     if (stdio[0] === "ignore") child.stdin?.end();
     for (const [index, name] of (["stdout", "stderr"] as const).entries()) {
       const target = targets[index + 1];

@@ -12,6 +12,7 @@ import { packageRoot } from "../../../src/system/paths.ts";
 import type { ProcessResult } from "../../../src/system/process.ts";
 import { createChildProcesses } from "./children.ts";
 import { ensureInstalled } from "./compile.ts";
+import { jumpWhile } from "./jumping-clock.ts";
 import { cryptoWithKnownKeys } from "./known-keys.ts";
 import { createModules } from "./modules.ts";
 
@@ -24,6 +25,10 @@ export interface CommandOptions {
   readonly cwd?: string;
   /** Added to the test's environment. */
   readonly env?: Variables;
+  /** Its standard input. @default empty */
+  readonly input?: string | undefined;
+  /** Sends it SIGINT. */
+  readonly signal?: AbortSignal;
 }
 
 // The SDK declares no types for these.
@@ -58,7 +63,7 @@ const stopWith = (testEnd: AbortController) => (): Promise<void> => {
 async function run(args: readonly string[], options: CommandOptions, testEnd: AbortSignal): Promise<ProcessResult> {
   testEnd.throwIfAborted();
   const { root = packageRoot, cwd = root, env = {} } = options;
-  const own = createProcess([process.execPath, join(root, "src/cli/launch.js"), ...args]);
+  const own = createProcess([process.execPath, join(root, "src/cli/launch.js"), ...args], options.input);
   const [children, timers] = [new Set<ChildProcess>(), new Set<NodeJS.Timeout>()];
   const tracked =
     (start: typeof setInterval) =>
@@ -89,6 +94,8 @@ async function run(args: readonly string[], options: CommandOptions, testEnd: Ab
   const globals = { console: new Console(own.stdout, own.stderr), requireQuorum: modules, stackResource: undefined };
   using _entered = enter(cwd, { ...process.env, ...env }, globals);
   using _stop = addAbortListener(testEnd, () => crash.reject(new Error("the test has ended before its command")));
+  using _signal = options.signal && addAbortListener(options.signal, () => own.emit("SIGINT"));
+  using _jumps = jumpWhile(() => children.size === 0);
   process.on("unhandledRejection", onRejection);
   try {
     await Promise.race([main(), crash.promise]);
@@ -117,8 +124,12 @@ function createOutput(fd: number) {
 }
 
 /** A `process` with its own arguments, streams, listeners and exit code. */
-function createProcess(argv: readonly string[]) {
-  const streams = { stdin: Readable.from([]), stdout: createOutput(1), stderr: createOutput(2) };
+function createProcess(argv: readonly string[], input = "") {
+  const streams = {
+    stdin: Readable.from(input === "" ? [] : [Buffer.from(input)]),
+    stdout: createOutput(1),
+    stderr: createOutput(2),
+  };
   const own = Object.assign(new EventEmitter(), { ...streams, argv, exitCode: 0 });
   return new Proxy(own, { get: (target, name) => Reflect.get(name in target ? target : process, name) });
 }

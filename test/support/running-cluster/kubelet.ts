@@ -1,0 +1,86 @@
+import { hasEnded, podSpecOf, statusOf } from "../../../src/engine/kubernetes/live-fields.ts";
+import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
+import { mapOf } from "../../../src/plan/util/index.ts";
+import { type Store, timestamp } from "./store.ts";
+
+/** What the first container of a pod has read when it started. */
+export interface Process {
+  readonly env: Readonly<Record<string, string>>;
+  /** The content of its files from ConfigMaps, by path. */
+  readonly files: Readonly<Record<string, string>>;
+  readonly startedAt: number;
+  readonly restarts: number;
+}
+
+/** Decides whether a pod's process exits with an error. Otherwise it becomes ready, or completes its Job. */
+export type Crashes = (process: Process, pod: KubeObject) => boolean;
+
+const startMilliseconds = 1000;
+const backOffMilliseconds = 10_000;
+const stopMilliseconds = 5000;
+
+export const processOf = (pod: KubeObject): Process | undefined => pod["process"] as Process | undefined;
+export const isTerminating = ({ metadata }: KubeObject): boolean => metadata.deletionTimestamp !== undefined;
+export const isReady = (pod: KubeObject): boolean =>
+  !isTerminating(pod) && statusOf(pod).containerStatuses?.[0]?.ready === true;
+
+export function terminate(store: Store, pod: KubeObject): void {
+  const deletionTimestamp = timestamp(Date.now() + (isReady(pod) ? stopMilliseconds : 0));
+  store.put({ ...pod, metadata: { deletionTimestamp, ...pod.metadata } });
+}
+
+/** Starts, restarts or removes a pod, and updates its status. */
+export function runPod(store: Store, pod: KubeObject, crashes: Crashes): void {
+  if (Date.parse(pod.metadata.deletionTimestamp ?? "") <= Date.now()) return store.remove(pod);
+  if (isTerminating(pod) || hasEnded(pod)) return;
+  const { containers, restartPolicy = "Always" } = podSpecOf(pod);
+  const last = processOf(pod);
+  const starts = last === undefined || (crashes(last, pod) && Date.now() - last.startedAt >= backOffMilliseconds);
+  const process = starts && (!last || restartPolicy !== "Never") ? start(store, pod, (last?.restarts ?? -1) + 1) : last;
+  const report = (phase: string, state: object, { ready = false, lastState = {} } = {}) => {
+    const containerStatuses = [
+      { name: containers[0]?.name, ready, started: ready, restartCount: process?.restarts ?? 0, state, lastState },
+    ];
+    const conditions = [{ type: "Ready", status: ready ? "True" : "False" }];
+    store.put({ ...pod, process, status: { phase, conditions, containerStatuses } });
+  };
+  if (process === undefined)
+    return report("Pending", { waiting: { reason: "CreateContainerConfigError", message: "an object is not found" } });
+  const fails = crashes(process, pod);
+  if (!fails && isReady(pod)) return;
+  const [startedAt, isStarting] = [timestamp(process.startedAt), Date.now() - process.startedAt < startMilliseconds];
+  const terminated = {
+    exitCode: fails ? 1 : 0,
+    reason: fails ? "Error" : "Completed",
+    startedAt,
+    finishedAt: startedAt,
+  };
+  if (isStarting && process.restarts === 0) report("Running", { running: { startedAt } });
+  else if (restartPolicy !== "Always") report(fails ? "Failed" : "Succeeded", { terminated });
+  else if (fails) report("Running", { waiting: { reason: "CrashLoopBackOff" } }, { lastState: { terminated } });
+  else report("Running", { running: { startedAt } }, { ready: true });
+}
+
+/** @returns undefined if the pod refers to something that does not exist */
+function start(store: Store, pod: KubeObject, restarts: number): Process | undefined {
+  const { containers, volumes = [], serviceAccountName } = podSpecOf(pod);
+  let isComplete = true;
+  const read = (kind: string, name: string | undefined, key?: string): string => {
+    const object = store.get(kind, pod.metadata.namespace, name);
+    const value = key === undefined ? object && "" : (mapOf(object?.["data"])[key] as string | undefined);
+    isComplete &&= value !== undefined;
+    return kind === "Secret" ? atob(value ?? "") : (value ?? "");
+  };
+  if (serviceAccountName !== undefined) read("ServiceAccount", serviceAccountName);
+  for (const { persistentVolumeClaim: claim } of volumes) if (claim) read("PersistentVolumeClaim", claim.claimName);
+  const env = (containers[0]?.env ?? []).map(({ name, value = "", valueFrom }) => {
+    const secret = valueFrom?.secretKeyRef;
+    return [name, secret ? read("Secret", secret.name, secret.key) : value] as const;
+  });
+  const files = (containers[0]?.volumeMounts ?? []).flatMap(({ name, mountPath, subPath }) => {
+    const source = volumes.find((volume) => volume.name === name)?.configMap;
+    return source ? [[mountPath, read("ConfigMap", source.name, subPath)] as const] : [];
+  });
+  const process = { env: Object.fromEntries(env), files: Object.fromEntries(files), startedAt: Date.now(), restarts };
+  return isComplete ? process : undefined;
+}
