@@ -1,0 +1,11 @@
+/** Incidents in which quorum's safeguards meet. They run on the fake cluster and on a real one. */
+export const cases: Readonly<Record<string, string>> = {
+  "a rollback and a new secret beside a worker that is down": "up web.v=2; break worker; rollback; secret second",
+  "a failed change of the port": "up web.v=2 web.port=3000 web.fault=crash",
+  "a rollback of a moved volume": "up web.mount=/storage; up web.mount=/uploads; rollback",
+  "a new secret after a failed release": "up web.v=2 web.fault=500; secret second",
+  "maintenance mode": "up web.fault=503",
+  "a bad release that is interrupted and repeated": "up web.fault=500 !rollout; repeat; recover",
+  "a release that is rolled back, repeated and fixed":
+    "up web.v=2 worker.v=2 web.fault=500; repeat; up web.fault=; rollback",
+};

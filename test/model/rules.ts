@@ -1,0 +1,220 @@
+// What must be true after every step of every sequence. A rule yields a sentence for each violation.
+import { isDeepStrictEqual } from "node:util";
+import { isReady } from "../support/running-cluster/kubelet.ts";
+import { mistyped, servicesOf, type Settings } from "./app.ts";
+import type { Model, Outcome, Release } from "./model.ts";
+import {
+  dataOf,
+  describeDifference,
+  type Difference,
+  differences,
+  find,
+  podsOf,
+  secretOf,
+  storedSecretIn,
+  unreadyIn,
+  variablesOf,
+  workloadsIn,
+} from "./objects.ts";
+
+type Problems = Generator<string, void>;
+
+const rules: Readonly<Record<string, (outcome: Outcome) => Problems>> = {
+  *"the release that quorum names is the one that runs"(outcome) {
+    const { after, run } = outcome;
+    for (const [speaker, text = ""] of [
+      ["the command", run?.text],
+      ["status", after.status?.text],
+    ])
+      for (const [claim, number, rest = ""] of text.matchAll(
+        /release (\d+)(?: \(\w+\))? (?:is deployed|serves)(, except.*| (?:(?!release)[^;\n])*)?/g,
+      )) {
+        const release = after.releases.get(Number(number));
+        const problems = rest.startsWith(" ") ? otherPods(after, release, rest) : otherObjects(outcome, release, rest);
+        for (const problem of problems) yield `${speaker} says "${claim}", but ${problem}`;
+      }
+    if (after.status?.code === 0)
+      for (const name of unreadyIn(after.objects)) yield `status exits with 0, but ${name} is not ready`;
+  },
+
+  *"a run fails only for what it changes or needs"(outcome) {
+    const { before, after, run, wish } = outcome;
+    if (run === undefined || run.isInterrupted) return;
+    if (run.code !== 0 && !isBad(outcome) && !needsDamaged(outcome) && !isRightlyRefused(outcome))
+      yield "it has failed without a fault of its own";
+    if (run.code === 0 && wish !== undefined)
+      for (const name of unreadyIn(after.objects).filter((each) => unreadyIn(before.objects).includes(each)))
+        if (!new RegExp(`warning: .*\\b${name}\\b`).test(run.text)) yield `no warning says that ${name} is down`;
+  },
+
+  *"exit code 0 means that the wish is met"(outcome) {
+    const { before, after, run, wish } = outcome;
+    if (run?.code !== 0) return;
+    const [verb, name = ""] = run.line.split(" ");
+    if (verb === "restart") {
+      const old = podsOf(before.objects, name).map(({ metadata }) => metadata["uid"]);
+      if (podsOf(after.objects, name).some((pod) => old.includes(pod.metadata["uid"]) || !isReady(pod)))
+        yield `${name} has a pod that is old or not ready`;
+      return;
+    }
+    if (verb === "rollback" && wish?.objects === undefined) yield "it has restored a release that was never deployed";
+    if (verb === "up" && isBehind(outcome)) yield "an older clone has undone a later release";
+    yield* otherObjects(outcome, wish, run.text.match(/^.*\b(stays?|keeps?|except)\b.*$/gm)?.join("\n") ?? "");
+  },
+
+  *"a bad release never becomes a success, however often it is repeated"(outcome) {
+    if (outcome.run?.code === 0 && isBad(outcome) === "surely") yield "the run exits with 0";
+  },
+
+  *"the advised command works, and one command leads back to a release that serves"(outcome) {
+    const { run, wish } = outcome;
+    if (run?.isAdvised !== true || run.isInterrupted || run.code === 0) return;
+    // Quorum cannot know whether the code of a clone that it has refused is good.
+    if (run.line.includes("--allow-")) return;
+    if (!needsDamaged(outcome)) yield `${run.line} exits with ${run.code}`;
+    // No command repairs an app's data, but a rollback still restores all objects.
+    else if (run.line.startsWith("rollback")) yield* otherObjects(outcome, wish, "");
+  },
+
+  *"no claim and no stored secret is lost"({ before, after }) {
+    for (const { kind, metadata } of before.objects)
+      if (
+        kind === "PersistentVolumeClaim" &&
+        find(after.objects, kind, metadata.name)?.metadata["uid"] !== metadata["uid"]
+      )
+        yield `claim ${metadata.name} is gone`;
+    if (storedSecretIn(before.objects) !== undefined && storedSecretIn(after.objects) !== after.secrets.at(-1))
+      yield `the store lacks the value "${after.secrets.at(-1)}"`;
+  },
+};
+
+export const brokenRules = (outcome: Outcome): string[] =>
+  Object.entries(rules).flatMap(([rule, check]) => [...check(outcome)].map((problem) => `${rule}: ${problem}`));
+
+/**
+ * All that may differ from a release that is deployed or serves. Claims, Secrets and one-off Jobs are not compared at all.
+ *
+ * @param named the text in which the output names the exceptions
+ */
+function isException(
+  { kind, owner, path, expected }: Difference,
+  release: Settings,
+  now: Settings,
+  named: string,
+): boolean {
+  const isNamed = (name: string) => new RegExp(`\\b${name}\\b`).test(named);
+  const hasNewClaim = now[`${owner}.mount`] !== undefined && release[`${owner}.mount`] === undefined;
+  return (
+    // Secrets keep their values, and a restart is no release.
+    /(secret-hash|restartedAt)$/.test(path) ||
+    // A claim that was added later stays mounted, which decides how pods are replaced.
+    (hasNewClaim &&
+      (/\.(strategy|minReadySeconds|initialDelaySeconds)\b/.test(path) ||
+        (path.endsWith("volume-data") && expected === undefined))) ||
+    // A database, a service with `rollback: false`, or one that was added with a claim, with its connections.
+    isNamed(owner) ||
+    (kind === "NetworkPolicy" &&
+      servicesOf(now).some(
+        (name) => isNamed(name) && [now, release].some((settings) => areConnected(settings, name, owner)),
+      ))
+  );
+}
+
+function areConnected(settings: Settings, service: string, other: string): boolean {
+  const caller = ["nightly", "migrate"].includes(other) ? "web" : other;
+  return settings[`${service}.calls`] === other || settings[`${caller}.calls`] === service;
+}
+
+/** How the objects, the pods and the first page differ from those of a release. */
+function* otherObjects({ after, settings }: Outcome, release: Release | undefined, named: string): Problems {
+  if (release === undefined) return yield "there is no such release";
+  const { objects, page, secrets } = after;
+  if (release.objects !== undefined) {
+    const found = differences(release.objects, objects);
+    yield* found.filter((each) => !isException(each, release.settings, settings, named)).map(describeDifference);
+  } else
+    for (const key of Object.keys({ ...release.settings, ...settings }))
+      if (release.settings[key] !== settings[key] && !/^migrate|size$/.test(key))
+        yield `${key} is ${settings[key]}, not ${release.settings[key]}`;
+  const excused = [...damagedIn(after), ...servicesOf(settings).filter((name) => named.includes(name))];
+  for (const name of unreadyIn(objects)) if (!excused.includes(name)) yield `${name} is not ready`;
+  if (excused.includes("web")) return;
+  const { "web.v": version, "web.file": file = "", "web.fault": status = "200" } = settings;
+  const pages = secrets.map((key) => `${status} v=${version} key=${key} file=${file}`);
+  const answer = page === undefined ? "no answer" : `${page.status} ${page.text.trim()}`;
+  if (!pages.includes(answer)) yield `visitors get "${answer}", not "${pages.join('" or "')}"`;
+  const nightly = find(objects, "CronJob", "nightly");
+  if (
+    nightly !== undefined &&
+    !named.includes("nightly") &&
+    (variablesOf(nightly)["V"] !== version || !secrets.includes(secretOf(objects, "nightly") ?? ""))
+  )
+    yield "nightly has another version or secret than web";
+}
+
+/** For a line such as "release 4 serves web and worker", which is only about ready pods. */
+function* otherPods({ objects }: Model, release: Release | undefined, names: string): Problems {
+  for (const {
+    metadata: { name },
+  } of workloadsIn(objects)) {
+    const wanted = ["v", "fault"].map((key) => release?.settings[`${name}.${key}`]);
+    const running = podsOf(objects, name).filter(isReady).map(variablesOf);
+    if (names.includes(name) && !running.some(({ V, STATUS }) => isDeepStrictEqual([V, STATUS], wanted)))
+      yield `no ready pod of ${name} is of that release`;
+  }
+}
+
+/** The services that have a pod with damaged data. */
+const damagedIn = ({ objects, poisoned }: Model): string[] =>
+  unreadyIn(objects).filter((name) => podsOf(objects, name).some((pod) => poisoned.includes(dataOf(pod))));
+
+/** Whether a run starts pods that crash, or that answer with errors. Errors must fail it only if the site had none. */
+function isBad({ before, after, run, wish, settings: now }: Outcome): "surely" | "perhaps" | false {
+  const [verb, name] = run?.line.split(" ") ?? [];
+  const secret = verb === "up" || verb === "secret" ? after.secrets.at(-1) : secretOf(before.objects, "web");
+  if (verb === "restart")
+    return (now[`${name}.fault`] === "crash" || (name === "web" && secret === mistyped)) && "surely";
+  const { "migrate.fault": migration, ...settings } = wish?.settings ?? {};
+  if (Object.values(settings).includes("crash") || (verb === "up" && migration)) return "surely";
+  if (secret === mistyped) return verb === "rollback" ? "perhaps" : "surely";
+  // A 503 beside a health check that passes is deliberate.
+  if (settings["web.fault"] === undefined || (settings["web.fault"] === "503" && !settings["web.probes"])) return false;
+  const hadErrors =
+    before.releases.get(before.deployed)?.settings["web.fault"] !== undefined || before.page === undefined;
+  return hadErrors || verb === "rollback" ? "perhaps" : "surely";
+}
+
+/** Whether the run, or an undeployed release before it, changes a service with damaged data, or runs a migration that calls one. */
+function needsDamaged({ before, after, run, wish }: Outcome): boolean {
+  const deployed = before.releases.get(before.deployed);
+  const unfinished = differences(deployed?.objects ?? [], before.objects).filter(
+    ({ kind }) => kind !== "NetworkPolicy",
+  );
+  const own = (name: string, settings: Settings = {}) =>
+    Object.entries(settings)
+      .filter(([key]) => key.startsWith(`${name}.`))
+      .sort();
+  const hasDamagedClaim = (name: string) => before.poisoned.some((data) => String(data).split("-").includes(name));
+  return [...damagedIn(before), ...damagedIn(after), ...servicesOf(wish?.settings ?? {}).filter(hasDamagedClaim)].some(
+    (name) =>
+      wish === undefined
+        ? run?.line === `restart ${name}`
+        : !isDeepStrictEqual(own(name, wish.settings), own(name, deployed?.settings)) ||
+          unfinished.some(({ owner, path }) => owner === name && !path.endsWith("restartedAt")) ||
+          (name === "web" && after.secrets.length > 1) ||
+          (wish.settings["migrate.v"] !== undefined && wish.settings["web.calls"] === name),
+  );
+}
+
+const isBehind = ({ before, run, wish }: Outcome): boolean =>
+  run?.line === "up" && (wish?.commit ?? 0) < (before.releases.get(before.deployed)?.commit ?? 0);
+
+/** Whether a run has changed nothing, as its clone is behind, it has no release to restore, or it would give up or shrink a claim. */
+function isRightlyRefused(outcome: Outcome): boolean {
+  const { before, after, run, wish, settings } = outcome;
+  if (differences(before.objects, after.objects).length > 0) return false;
+  if (run?.line === "rollback") return wish === undefined && !before.releases.has(before.deployed + 1);
+  if (run?.line.startsWith("rollback") === true) return wish?.objects === undefined;
+  const givesUpData = Object.keys(settings).some((key) => /mount|size/.test(key) && wish?.settings[key] === undefined);
+  return run?.line.startsWith("up") === true && (isBehind(outcome) || givesUpData);
+}
