@@ -17,12 +17,15 @@ import { nameAfter } from "../platform/derive.ts";
 import { Gateway } from "../platform/gateway.ts";
 import type { IngressController } from "../platform/ingress-controller.ts";
 import { type GatewayReference, ServiceIngress, type ServiceIngressArgs } from "./ingress.ts";
+import { afterJobs } from "../platform/after-jobs.ts";
 
 /** Service settings for external requests. */
 interface IngressService extends ReachedService, SecuredPods {
   /** The shares of its versions, and the resources that must be ready before they apply. @default its Service gets all requests */
   readonly split?:
     (Pick<ServiceIngressArgs, "backends" | "canary"> & { readonly after: readonly pulumi.Resource[] }) | undefined;
+  /** The Jobs that its Service waits for. Its routes wait too, as they name the port of that Service. @default none */
+  readonly migrations?: readonly pulumi.Resource[] | undefined;
   readonly protocol?: ServiceIngressArgs["protocol"];
   readonly affinitySeconds?: number | undefined;
   readonly ingress?:
@@ -65,7 +68,7 @@ export class Ingresses extends pulumi.ComponentResource {
     const hosts = patternHosts(args.services);
     const gateway = routesOf(args.services).length > 0 ? this.gateway(name, args) : undefined;
     const certified = this.certificates(name, args);
-    for (const [service, { ingress, split, ...ports }] of Object.entries(args.services)) {
+    for (const [service, { ingress, split, migrations = [], ...ports }] of Object.entries(args.services)) {
       if (ingress === undefined) continue;
       const { tls } = ingress;
       const namespace = args.elsewhere?.[service] ?? args.namespace;
@@ -85,7 +88,7 @@ export class Ingresses extends pulumi.ComponentResource {
           patterns: hasPatterns(ingress, hosts),
           ...(gateway && { gateway }),
         },
-        { parent: this },
+        { ...afterJobs(migrations, false), parent: this },
       );
     }
     this.registerOutputs({});

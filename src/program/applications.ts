@@ -16,14 +16,14 @@ import { scrapeAnnotations } from "../plan/monitoring/existing/index.ts";
 import { podHosts, portsOf, visitorPort } from "../plan/services/index.ts";
 import { calleesOf, jobsBefore, jobsBeforeJob, startOrder } from "../plan/jobs/index.ts";
 import { autoscalersOfService } from "../plan/workloads/index.ts";
-import { requestedHostname } from "../plan/ingress/index.ts";
+import { requestedHostname, tlsSecretName } from "../plan/ingress/index.ts";
 import { afterJobs } from "../../components/platform/after-jobs.ts";
 import { nameAfter } from "../../components/platform/derive.ts";
 import type { IngressController } from "../../components/platform/ingress-controller.ts";
 import { Ingresses } from "../../components/workload/ingresses.ts";
 import { type VersionArgs, Workload, type WorkloadArgs } from "../../components/workload/workload.ts";
 import { isCi } from "../system/machine-facts.ts";
-import { mapValues } from "../plan/util/index.ts";
+import { mapValues, stringsIn } from "../plan/util/index.ts";
 import { createBackups } from "./backups.ts";
 import type { StackContext } from "./context.ts";
 import { acceptsMetrics } from "./monitoring/traces.ts";
@@ -45,7 +45,7 @@ export function createApplications(
 ): ReadonlyMap<string, Workload> {
   const migrations = new Map<string, Jobs>();
   const workloads = createServices(context, platform, migrations);
-  createIngress({ context, platform, workloads }, controller);
+  createIngress({ context, platform, workloads }, controller, migrations);
   const others = Object.entries(context.config.jobs).filter(([, { before }]) => before.length === 0);
   createJobs("jobs", Object.fromEntries(others), { context, platform, workloads }, migrations);
   createBackups(context, platform, workloads);
@@ -219,11 +219,24 @@ function versionsOf(versions: Versions, images: StackContext["images"]): Record<
   }));
 }
 
-function createIngress({ context, platform, workloads }: Context, controller: IngressController | undefined): void {
+function createIngress(
+  { context, platform, workloads }: Context,
+  controller: IngressController | undefined,
+  migrations: ReadonlyMap<string, Jobs>,
+): void {
   const { config, provider } = context;
   const { ingress, services } = config;
   // The mesh's gateway uses the mesh's own routes, which are created with the service's other routes.
   if (ingress.controller === "istio") return;
+  const mounted = stringsIn(
+    [config.jobs, Object.values(services).map((item) => ({ ...item, ingress: undefined }))],
+    [],
+  );
+  const migrationsOf = (name: string, { ingress: own }: Service) => {
+    // A pod that mounts the certificate of an Ingress cannot start before it.
+    if (own === undefined || mounted.some(({ text }) => text === tlsSecretName(name, own))) return [];
+    return jobsBefore(name, config.jobs).flatMap((each) => migrations.get(each)?.oneOff.map((run) => run.job) ?? []);
+  };
   if (Object.values(services).some((service) => service.ingress !== undefined))
     new Ingresses(
       "ingress",
@@ -234,6 +247,7 @@ function createIngress({ context, platform, workloads }: Context, controller: In
         services: mapValues(services, (service, name) => ({
           ...service,
           split: ingressSplit(name, config, workloads),
+          migrations: migrationsOf(name, service),
         })),
         controller,
       },

@@ -52,6 +52,13 @@ test("a migration holds back the services and jobs that are like its service, wi
   expect(warnings).not.toContain("migrate");
 });
 
+test("an Ingress changes with its Service after the migration, unless a pod mounts its certificate", async () => {
+  const ingress = { hostnames: ["shop.example.com"], tls: { secretName: "shop-tls" } };
+  const pod = { volumes: [{ name: "tls", secret: { secretName: "shop-tls" } }] };
+  expect((await preview({ web: { ...web, ingress } })).isHeldBack("Ingress", "web")).toBe(true);
+  expect((await preview({ web: { ...web, ingress, pod } })).isHeldBack("Ingress", "web")).toBe(false);
+});
+
 test("a relative that the migration calls itself starts first; an inherited call does not keep it from waiting", async () => {
   const api = { like: "web", port: 8001, calls: ["db"] };
   const own = await preview({ api }, { migrate: { ...migrate, calls: ["api"] } });
