@@ -26,6 +26,7 @@ import { AnswerWatch } from "../rollout/answers.ts";
 import { reportUnready, runsPods } from "../rollout/workload-tasks.ts";
 import type { OffNodes } from "../kubernetes/off-nodes.ts";
 import { directWriter } from "./direct-writer.ts";
+import { closeConnections, keepConnections } from "../rollout/old-connections.ts";
 
 export interface ApplySettings extends WatchSettings {
   readonly lease: Lease;
@@ -105,6 +106,7 @@ export async function applyPlan(
   // An autoscaler that is being removed would conflict with the replica count that the program now sets.
   const removals = deletions(plan.removals);
   const [scalers, rest] = [removals.filter(isAutoscaler), removals.filter((entry) => !isAutoscaler(entry))];
+  await keepConnections(kubectl, plan.changes, removals);
   await removeAll(scalers, settings);
   await stopReplaced(plan.replaced ?? [], settings);
   for (const [index, wave] of waves.entries()) {
@@ -126,6 +128,10 @@ export async function applyPlan(
   assertLease();
   await keepClaims(rest, settings);
   await removeAll(rest, settings);
+  await closeConnections(
+    plan.changes.map(({ object }) => object),
+    settings,
+  );
   const kept = plan.removals
     .filter(({ entry, keptBecause }) => keptBecause !== undefined && entry.keep !== undefined)
     .map(({ entry }) => entry);

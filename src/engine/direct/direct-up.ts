@@ -23,6 +23,7 @@ import { paintChange } from "../../system/terminal.ts";
 import { pushImages } from "./push-images.ts";
 import { deletedOf } from "../inventory/removals.ts";
 import { directWriter } from "./direct-writer.ts";
+import { closeConnections } from "../rollout/old-connections.ts";
 
 /** The result of deploying a stack. */
 export interface UpResult {
@@ -118,6 +119,7 @@ async function applyObjects(
       writer,
     });
   }
+  await closeConnections(live, { kubectl, log, timeoutSeconds });
   const hasCreated =
     evaluation.images.some(({ built }) => built) || evaluation.steps.some(({ action }) => action !== "same");
   log(hasCreated || targets.length > 0 ? summarize(countChanges(plan)) : nothingToChange(evaluation));

@@ -15,6 +15,7 @@ import { claimOf, evaluate, type Evaluation, kubectlSettings, type Session } fro
 import { unchangedInventory, type UpResult } from "./direct-up.ts";
 import { pendingOf } from "../rollout/wait.ts";
 import { asLookahead } from "../../config/runner.ts";
+import { findCopies } from "../rollout/old-connections.ts";
 
 /** Results of the check that `up` can reuse. */
 export interface Seen {
@@ -60,10 +61,16 @@ async function evaluateAhead(session: Session): Promise<Lookahead> {
   if (cluster === undefined) return { losses: [] };
   const recent = ahead ?? new CachingKubectl(await kubectlSettings(session, cluster));
   const home = await findHome(recent, claimOf(session), objects);
-  const plan = await planStack(session, recent, home, waves);
+  const [plan, copies] = await Promise.all([
+    planStack(session, recent, home, waves),
+    findCopies(
+      recent,
+      objects.map(({ object }) => object),
+    ),
+  ]);
   const outputs = showOutput(evaluation.outputs) as UpResult["outputs"];
   const settled =
-    targets.length === 0 && isSettled(evaluation, plan, unchangedInventory(home, plan, outputs))
+    targets.length === 0 && copies.length === 0 && isSettled(evaluation, plan, unchangedInventory(home, plan, outputs))
       ? { outputs, evaluation, summary: countChanges(plan) }
       : undefined;
   for (const line of kubectlFieldsLines(plan)) session.log(line);

@@ -18,6 +18,8 @@ import { openCluster, type Session } from "../session/session.ts";
 import { type CheckedStack, findWorkloads } from "./check-stack.ts";
 import { diagnoseDuring } from "./pulumi-diagnosis.ts";
 import { pulumiWriter } from "./pulumi-writer.ts";
+import { closeConnections, keepConnections } from "../rollout/old-connections.ts";
+import { deletedOf } from "../inventory/removals.ts";
 
 /** Prints what a preview of Pulumi's does not show: fields from kubectl, and data that are deleted with their objects. */
 export async function reportChecks({ log }: Session, { cluster }: CheckedStack): Promise<void> {
@@ -65,6 +67,7 @@ export async function supervise(
       isLeft: isApplied,
     });
   await deleteUnstarted(session, kubectl, cluster.earlier, plan);
+  await keepConnections(kubectl, changes, deletedOf(plan.removals));
   await stopReplaced(plan.replaced ?? [], { kubectl, timeoutSeconds, log });
   const before = await readGoodStates(kubectl, changes.flatMap(({ live }) => live ?? []).filter(rollsBack));
   const answers = await AnswerWatch.start({ ...session, kubectl }, changes);
@@ -83,6 +86,10 @@ export async function supervise(
     }
   const broken = await checkWorkloads(session, kubectl, awaited, result.failure, { before, answers });
   refuseFailure([result.failure, ...causes.filter((line) => broken?.includes(line) !== true), broken]);
+  await closeConnections(
+    changes.map(({ object }) => object),
+    { kubectl, log, timeoutSeconds },
+  );
   if (inventory === undefined) return;
   // From now on Pulumi's state counts, and the inventory would give the direct engine an outdated view of the stack.
   await kubectl.remove([identityOf(inventory)], timeoutSeconds);

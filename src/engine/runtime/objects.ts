@@ -21,8 +21,8 @@ export interface KubeObject {
 export { groupOf, isClusterScoped, type ObjectIdentity };
 
 /** The object's owners, with which it is garbage collected. */
-export function ownersOf({ metadata }: KubeObject): readonly { readonly uid?: string }[] {
-  return (metadata["ownerReferences"] ?? []) as readonly { readonly uid?: string }[];
+export function ownersOf({ metadata }: KubeObject): readonly { readonly uid?: string; readonly name?: string }[] {
+  return (metadata["ownerReferences"] ?? []) as readonly { readonly uid?: string; readonly name?: string }[];
 }
 
 /** kubectl flags that select the namespaces of these objects. */
