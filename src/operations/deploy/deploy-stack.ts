@@ -19,7 +19,7 @@ import { countKnownAdvice, omitKnownAdvice } from "../releases/known-advice.ts";
 
 export type DeployArguments = CheckoutArguments & Flags<"set-secrets">;
 
-/** Where a deployment gets its services, jobs and images. Hosts and all other sections always come from the stack file. */
+/** Where a deployment gets its services, jobs and images. Hosts always come from the stack file. */
 export type AppSource =
   /** The stack file, and images that are built from the code beside it. */
   | { readonly from: "checkout" }
@@ -27,8 +27,10 @@ export type AppSource =
   | { readonly from: "images"; readonly of: string }
   /** An earlier release; by default the one before the release that runs. */
   | { readonly from: "release"; readonly number?: number | undefined }
-  /** What the cluster runs now, except for the values of these secrets. */
-  | { readonly from: "running"; readonly secrets?: ReadonlyMap<string, string> };
+  /** The last deployed release with all its sections, and with new values of these secrets. */
+  | { readonly from: "serving"; readonly secrets: ReadonlyMap<string, string> }
+  /** What the cluster runs now. */
+  | { readonly from: "running" };
 
 /** What a command does itself, before or during its deployment. */
 export interface DeployHooks extends Pick<UpOptions, "applied" | "ready" | "expectsNoChange"> {
@@ -83,7 +85,7 @@ export async function deployStack(run: Run<DeployArguments>, app: AppSource, hoo
     isCommand && ((current: Run) => steps.checkHandover(current, isDev)),
     isCommand && (app.from === "checkout" || app.from === "images") && ((current: Run) => chooseSecrets(current)),
     // Images that already run need no signature, and their registry may have been on the host that is lost.
-    app.from !== "running" && steps.verifySignatures,
+    app.from !== "running" && app.from !== "serving" && steps.verifySignatures,
     isCommand &&
       upOptions.expectsNoChange !== true &&
       needsHosts !== true &&
@@ -127,9 +129,9 @@ export async function resolveApp(given: Run, app: AppSource): Promise<Run> {
       const restored = await (await import("../releases/restore-release.ts")).restoreRelease(run, app.number);
       return keepRunningSecrets(restored, { isRollback: true });
     }
-    case "running": {
-      const running = await (await import("../releases/running-app.ts")).readRunningApp(run);
-      return app.secrets === undefined ? running.run : withNewSecrets(running.run, app.secrets);
-    }
+    case "serving":
+      return withNewSecrets(await (await import("../releases/serving-app.ts")).readServingApp(run), app.secrets);
+    case "running":
+      return (await (await import("../releases/running-app.ts")).readRunningApp(run)).run;
   }
 }

@@ -7,39 +7,55 @@ import { isForbidden, KubectlError } from "../../engine/kubernetes/kubectl.ts";
 import { expectSuccess } from "../../engine/pulumi-cli/pulumi-stack.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { list } from "../../plan/util/index.ts";
-import { Interrupted } from "../../system/errors.ts";
 import { runProcess } from "../../system/process.ts";
 import { rememberSecrets } from "../../system/secret-values.ts";
-import { deployStack } from "./deploy-stack.ts";
 import { isEncrypting } from "../gitops/encrypt.ts";
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
 import { engineOf } from "../stack/open-engine.ts";
-import { otherChanges } from "../releases/release-changes.ts";
-import { withoutSecrets } from "../records/release-secrets.ts";
 import type { Flags, Run } from "../stack/run.ts";
 import { ensureOwner } from "./steps.ts";
 import { LocalSecrets } from "../records/local-secrets.ts";
 import { findKey, type NewValue, readEnvValues, readValue } from "../secrets/secret-input.ts";
 import { clusterForm, secretsOf, staysOnMachine, storeNamespaceOf, withValues } from "../records/secret-keys.ts";
-import { openStore, releasedSecrets, type StackStore } from "../secrets/stack-store.ts";
+import { openStore, type StackStore } from "../secrets/stack-store.ts";
 import { nextValue, updateStore } from "../records/store.ts";
 import { reachCluster, unreadHosts } from "../stack/reach-cluster.ts";
+import { deploySecrets, refuseOldValues } from "./deploy-secrets.ts";
 
 type SetArguments = Flags<"stage"> & { readonly "env-file"?: readonly string[] | undefined };
 
-/** `secret set`: stores values where the stack's engine reads them, and replaces the pods that use them. */
+/**
+ * `secret set`: stores values where the stack's engine reads them, and replaces the pods that use them.
+ *
+ * @throws without `--stage`, if pods keep an old value
+ */
 export async function setSecrets(given: Run<SetArguments>, name: string): Promise<void> {
   const hasCluster = await reachCluster(given);
   const engine = await engineOf(given);
   const values = await readNewValues(given, name);
-  if (engine.engine === "cli" && engine.backend === "user") return encrypt(given, engine, values);
+  const up = `npx quorum up --stack ${given.stack.name}`;
+  if (engine.engine === "cli" && engine.backend === "user") {
+    await encrypt(given, engine, values);
+    if (!hasCluster || (engine.isNew && engine.isUnchecked)) return given.log(`no pod has changed; run ${up}`);
+    return deploySecrets({ ...given, engine: { ...engine, isNew: false }, stack: given.stack.reload() }, values, up);
+  }
   if (values.every(staysOnMachine)) return writeLocal(given, values, "as only the machine that deploys uses it");
-  if (isEncrypting(given.stack.config().delivery.secrets))
-    return writeLocal(given, values, "from which npx quorum render --for encrypts it");
-  const unread = await unreadHosts(given);
-  if (unread !== undefined) given.log(`warning: if the stack is deployed, it keeps its values, as ${unread}`);
-  if (!hasCluster)
-    return writeLocal(given, values, "as this checkout has no cluster for the stack yet; up takes it from there");
+  if (isEncrypting(given.stack.config().delivery.secrets)) {
+    writeLocal(given, values, "from which npx quorum render --for encrypts it");
+    if (hasCluster) await refuseOldValues(given, values, "render the stack, and deliver that");
+    return;
+  }
+  if (!hasCluster) {
+    writeLocal(given, values, "as this checkout has no cluster for the stack yet; up takes it from there");
+    const unread = await unreadHosts(given);
+    if (unread === undefined) return;
+    const doubt = `if the stack is deployed, it keeps its values, as ${unread}`;
+    // The secrets of a new stack can be set in any order, so also before its SSH key.
+    const { controlPlane } = given.stack.config({ secrets: "available" });
+    const lacksKey = controlPlane.mode === "kubeadm" && controlPlane.ssh.privateKey?.startsWith("unset:") === true;
+    if (given.options.stage === true || lacksKey) return given.log(`warning: ${doubt}`);
+    throw new Error(`${doubt}\nset the value again once a host answers; for a stack that is not deployed, add --stage`);
+  }
   await refuseDelivered(given.stack, () => "it has its own source of secrets; see docs/delivery/gitops.md#secrets");
   const run = ensureOwner({ ...given, engine });
   const store = await openStore(run.stack);
@@ -48,11 +64,7 @@ export async function setSecrets(given: Run<SetArguments>, name: string): Promis
     writeLocal(run, outside, "as the cluster's store does not keep this kind of secret; keep a copy");
   const stored = values.filter((value) => !outside.includes(value));
   removeLocalCopies(run, stored);
-  await replacePods(
-    run,
-    store,
-    values.filter((secret) => !staysOnMachine(secret)),
-  );
+  await deploySecrets(run, values, outside.every(staysOnMachine) ? up : `${up} --set-secrets`);
 }
 
 async function readNewValues(run: Run<SetArguments>, name: string): Promise<NewValue[]> {
@@ -100,8 +112,7 @@ async function encrypt(
       ["config", "set", "--secret", "--path", `${sectionPrefix}:${key}`, "--stack", name, "--config-file", file],
       `${value}\n`,
     );
-  log(`${list(values.map(({ key }) => key))}: encrypted into ${basename(file)}`);
-  log(`no pod has changed; commit that file, and run npx quorum up --stack ${stack.name}`);
+  log(`${list(values.map(({ key }) => key))}: encrypted into ${basename(file)}; commit that file`);
 }
 
 function writeLocal({ stack, log }: Run, values: readonly NewValue[], reason: string): void {
@@ -154,36 +165,4 @@ async function ensureNamespace({ kubectl, id }: StackStore, name: string): Promi
     // An operator may have a role only inside the namespace.
     if (!(error instanceof KubectlError) || !isForbidden(error)) throw error;
   }
-}
-
-/** Deploys the app that runs with the new values, as the checkout may have other code. */
-async function replacePods(run: Run<SetArguments>, store: StackStore, values: readonly NewValue[]): Promise<void> {
-  const { stack, options, log } = run;
-  if (values.length === 0) return;
-  const accepts = values.some((secret) => storeNamespaceOf(secret, store.config) === undefined) ? " --set-secrets" : "";
-  const up = `npx quorum up --stack ${stack.name}${accepts}`;
-  const releases = options.stage === true ? [] : await releasedSecrets(store);
-  const [latest] = releases;
-  const used = values.filter(({ key }) => latest?.secrets.some((secret) => secret.key === key));
-  if (latest === undefined || used.length === 0)
-    return log(`no pod has changed; ${up} deploys ${values.length === 1 ? "it" : "them"}`);
-  const others = otherChanges(latest.release.config, withoutSecrets(stack.sections()));
-  if (others.length > 0 || latest.release.result !== "deployed") {
-    const reason =
-      others.length > 0
-        ? `the stack file differs from the running release in ${list(others)}`
-        : `release ${latest.release.number} is ${latest.release.result}`;
-    return log(`warning: the pods keep the old value, as ${reason}; ${up} deploys the new one`);
-  }
-  const secrets = new Map(used.map((secret) => [secret.key, clusterForm(secret, secret.value, store.config)]));
-  await deployStack(
-    { ...run, stack: stack.with({ allowsTags: false }) },
-    { from: "running", secrets },
-    { isStage: true },
-  ).catch((error: unknown) => {
-    if (error instanceof Error && !(error instanceof Interrupted))
-      error.message += `\nthe new value is stored, but may not run yet; set it again, or run ${up}`;
-    throw error;
-  });
-  log(`the pods run with the new ${used.length === 1 ? "value" : "values"}`);
 }

@@ -36,11 +36,11 @@ export interface RunningApp {
 }
 
 /** The stack's workloads in its cluster, and the digests of its builds that they use. */
-interface Live {
+export interface Live {
   readonly kubectl: Kubectl;
   readonly workloads: readonly KubeObject[];
-  /** The names of the services and jobs of all releases. Any other workload may be the user's own, and stay. */
-  readonly released: readonly string[];
+  /** The latest first. */
+  readonly releases: readonly Release[];
   readonly digests: ReturnType<typeof digestsIn>;
 }
 
@@ -58,16 +58,8 @@ const workloadKinds = [
 export async function readRunningApp(run: Run): Promise<RunningApp> {
   const { stack, log } = run;
   const { config, kubectl } = await openStackCluster(stack);
-  const [releases, labelled, tool] = await Promise.all([
-    readWholeReleases(kubectl, { stack: stack.name, owner: config.owner }),
-    kubectl.listByLabel(workloadKinds, `${stackLabel}=${stack.name}`),
-    readDelivery(kubectl, stack.name, config.namespaces.apps),
-  ]);
-  const workloads = labelled.filter(({ metadata }) => isOurs(metadata.labels, plainHome(stack.name, config.owner)));
-  const released = releases.flatMap(({ config: sections }) =>
-    Object.keys({ ...mapOf(sections["quorum:services"]), ...mapOf(sections["quorum:jobs"]) }),
-  );
-  const live = { kubectl, workloads, released, digests: digestsIn(workloads, imageLocation(config)) };
+  const [live, tool] = await Promise.all([readLive(run), readDelivery(kubectl, stack.name, config.namespaces.apps)]);
+  const { releases } = live;
   const file = basename(stack.options.source.file);
   if (tool !== undefined) {
     log(`${toolTitles[tool]} delivers the app, so only the hosts change`);
@@ -96,6 +88,16 @@ export async function readRunningApp(run: Run): Promise<RunningApp> {
       `warning: this changes the pods of ${list(app.changed)}, as the checkout has other settings or files for them than the cluster`,
     );
   return app;
+}
+
+export async function readLive({ stack }: Run): Promise<Live> {
+  const { config, kubectl } = await openStackCluster(stack);
+  const [releases, labelled] = await Promise.all([
+    readWholeReleases(kubectl, { stack: stack.name, owner: config.owner }),
+    kubectl.listByLabel(workloadKinds, `${stackLabel}=${stack.name}`),
+  ]);
+  const workloads = labelled.filter(({ metadata }) => isOurs(metadata.labels, plainHome(stack.name, config.owner)));
+  return { kubectl, workloads, releases, digests: digestsIn(workloads, imageLocation(config)) };
 }
 
 type Candidate = RunningApp & { readonly release?: Release };
@@ -142,7 +144,7 @@ const rewritten = (run: Run, rewrite: (sections: Sections) => Sections): Run => 
 });
 
 /** The released digests, except where all workloads use one other image of a build, as after `dev`. */
-function runningOr(released: Readonly<Record<string, string>>, { digests }: Live): Record<string, string> {
+export function runningOr(released: Readonly<Record<string, string>>, { digests }: Live): Record<string, string> {
   const running = [...digests].flatMap(([name, [digest, ...others]]) =>
     digest === undefined || others.length > 0 ? [] : [[name, digest] as const],
   );
@@ -150,23 +152,23 @@ function runningOr(released: Readonly<Record<string, string>>, { digests }: Live
 }
 
 /** A build that is still without a digest was added to the stack file after the release. */
-function withoutNewBuilds(sections: Sections): Sections {
+export function withoutNewBuilds(sections: Sections): Sections {
   const images = mapOf(sections["quorum:images"]);
   const builds = mapOf(images["builds"]);
   const added = Object.keys(builds).filter((name) => mapOf(builds[name])["digest"] === undefined);
   return { ...sections, "quorum:images": { ...images, builds: withoutKeys(builds, ...added) } };
 }
 
-function refuseBuilds({ images }: Config): void {
+export function refuseBuilds({ images }: Config): void {
   const [name] = Object.entries(images.builds).find(([, { digest }]) => digest === undefined) ?? [];
   if (name === undefined) return;
   throw new Error(
-    `the cluster does not show which image ${name} to keep, and work on hosts builds nothing; set quorum:images.builds.${name}.digest, or use the stack file that was deployed`,
+    `the cluster does not show which image ${name} to keep, and this command builds nothing; set quorum:images.builds.${name}.digest, or use the stack file that was deployed`,
   );
 }
 
 /** The app's workloads that a run would create, delete, or give another pod template. */
-async function changedWorkloads(run: Run, { kubectl, workloads, released }: Live): Promise<string[]> {
+export async function changedWorkloads(run: Run, { kubectl, workloads, releases }: Live): Promise<string[]> {
   const config = run.stack.config();
   const namespaces = new Set([config.namespaces.apps, ...serviceNamespaces(config).values()]);
   const isApp = ({ kind, metadata: { namespace = "", labels = {} } }: KubeObject) =>
@@ -180,6 +182,10 @@ async function changedWorkloads(run: Run, { kubectl, workloads, released }: Live
     if (error instanceof KubectlError) return compared;
     throw error;
   });
+  // A workload that no release has may be the user's own, and stay.
+  const released = releases.flatMap(({ config: sections }) =>
+    Object.keys({ ...mapOf(sections["quorum:services"]), ...mapOf(sections["quorum:jobs"]) }),
+  );
   const isReleased = ({ metadata: { labels = {} } }: KubeObject): boolean =>
     released.length === 0 || released.includes(labels[jobLabel] ?? labels["app"] ?? "");
   const changed = [

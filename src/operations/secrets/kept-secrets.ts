@@ -73,9 +73,11 @@ export async function keepRunningSecrets(run: Run, { isRollback = false } = {}):
 /** The run with the values that `secret set` has just stored. */
 export async function withNewSecrets(run: Run, values: ReadonlyMap<string, string>): Promise<Run> {
   const store = await openStore(run.stack);
+  // The store may have an earlier value of a secret that Pulumi has encrypted.
+  const isEncrypted = run.engine?.engine === "cli" && run.engine.backend === "user";
   const versions = [...values].flatMap(([key, value]) => {
     const stored = store.values.get(key);
-    if (stored === undefined) return [];
+    if (stored === undefined || isEncrypted) return [];
     if (stored.value !== value)
       throw new Error(`secret ${key} was stored again ${storedBy(stored)}, and that value counts`);
     return [[key, stored.time] as const];

@@ -51,4 +51,10 @@ test("before a stack's hosts are a cluster, a value goes to the local file, or t
     PULUMI_BACKEND_URL: "s3://state",
   });
   expect(encrypted.text).toContain("encrypted into Pulumi.new.yaml");
+
+  await fakeSsh(() => ({ code: 255, text: "Permission denied (publickey).\n" }));
+  const denied = { ...files, "Pulumi.new.yaml": { ...stack, controlPlane: { ...controlPlane, ssh: { agent: true } } } };
+  const unknown = await runInClone("secret set --env-file .env --stack new", denied, { SSH_AUTH_SOCK: "/dev/null" });
+  expect(unknown.text).toContain("if the stack is deployed, it keeps its values");
+  expect(unknown.code).toBe(1);
 });

@@ -6,6 +6,8 @@ import { type CommandRun, installedCopy } from "../../support/installed-copy.ts"
 import { fakeKubectl } from "../../support/served-programs.ts";
 import { broken } from "../../support/stored-cluster.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
+import { parseRelease, releaseObject } from "../../../src/operations/records/release.ts";
+import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 
 const runInClone = installedCopy();
 const unset = { secure: "unset" };
@@ -205,7 +207,10 @@ test("the Pulumi CLI encrypts a new value, and gets the running one for a rollba
   expectOutput(await run("rollback --engine cli", clone), "rolling back to release 1");
   expect(readFileSync(calls, "utf8")).toContain(`quorum:${key} value-2\n`);
   expect(readFileSync(calls, "utf8")).not.toContain("c3RhbGU");
-  expectOutput(await set("value-3", " --engine cli", clone), "encrypted into Pulumi.live.yaml");
+  expectOutput(
+    await set("value-3", " --engine cli", clone),
+    /encrypted into Pulumi.live.yaml[^]*the pods run with the new value/,
+  );
   expect(readFileSync(calls, "utf8")).toContain(`quorum:${key} value-3\n`);
 });
 
@@ -268,4 +273,69 @@ test("a value among the arguments is not repeated, and a $ in an env file is not
   expectOutput(await run("secret set PAY_KEY=value-1"), "takes only a name", 1);
   expectOutput(await set("value-$HOME"), "put the value in single quotes", 1);
   expect(writes).toEqual([]);
+});
+
+test.each([3, 4])("after a failed release of edition %i, the release that serves gets a new value", async (edition) => {
+  const { run, set, running, deployment } = await team();
+  const release = (digit: string, version: string): Clone => ({
+    ...{ edition, version, web: { image: "web" } },
+    sections: {
+      images: { registry: "127.0.0.1:1", builds: { web: { context: "app", digest: `sha256:${digit.repeat(64)}` } } },
+    },
+  });
+  await run("up", { ...release("1", "good"), env: local("value-1") });
+  expectOutput(await run("up --timeout 1", release("2", broken)), "release 2 failed", 1);
+  expectOutput(await set("value-2", "", release("2", broken)), /stays at release 1[^]*the pods run with the new value/);
+  expect(running()).toEqual({ PAY_KEY: "value-2" });
+  expect(deployment()).toContain("sha256:1111");
+  expect(deployment()).not.toContain(broken);
+});
+
+test.each(["partial", "unfinished"] as const)(
+  "a new value neither completes nor undoes a release that is %s",
+  async (result) => {
+    const { cluster, run, set, running, deployment } = await team();
+    await run("up", { env: local("value-1") });
+    await run("up --target Deployment/web", { version: "later" });
+    const record = cluster.objects.find(({ kind, metadata }) => kind === "ConfigMap" && metadata.name.endsWith(".2"));
+    cluster.put(releaseObject({ stack: "live", owner: "shop-1" }, { ...parseRelease(record as KubeObject), result }));
+    const before = deployment();
+    expectOutput(
+      await set("value-2"),
+      new RegExp(`release 2 is ${result}.*services.web.env.V.* quorum rollback 1 `),
+      1,
+    );
+    expect(deployment()).toBe(before);
+    expectOutput(await run("rollback 1"), "release 3 is deployed");
+    expectOutput(await set("value-2"), "the pods run with the new value");
+    expect(running()).toEqual({ PAY_KEY: "value-2" });
+  },
+);
+
+test("a value reaches the pods if it is set again after a failure, and the clone's other sections do not", async () => {
+  const { cluster, run, set, deployment } = await team();
+  await run("up", { env: local("value-1") });
+  const [before, respond] = [deployment(), cluster.kubectl.bind(cluster)];
+  cluster.kubectl = (args, input) =>
+    args.includes("apply") && !args.includes("--dry-run=server") && input.includes('"kind":"Deployment"')
+      ? { code: 1, text: "Error from server (BadRequest): denied by a webhook\n" }
+      : respond(args, input);
+  expectOutput(await set("value-2"), /release 2 failed[^]*the new value is saved, but pods may not have it/, 1);
+  cluster.kubectl = respond;
+  const sections = { security: { generatedSecrets: { unreleased: {} } } };
+  expectOutput(await set("value-2", "", { sections }), "the pods run with the new value");
+  expect(deployment()).not.toBe(before);
+  expectOutput(await run("preview --expect-no-changes"), "unchanged");
+  expectOutput(await run("history"), /^ *3 .*deployed +secret PAY_KEY$/m);
+  const moved = { sections: { namespaces: { apps: "other" } } };
+  expectOutput(await set("value-3", "", moved), "differs from release 3 in namespaces.apps", 1);
+});
+
+test("without a deployed release, a new value fails unless it is staged", async () => {
+  const { run, set, running } = await team();
+  await run("up --timeout 1", { version: broken, env: local("value-1") });
+  expectOutput(await set("value-2"), /the old value stays in Secret apps.web-env; .* npx quorum up/, 1);
+  expectOutput(await set("value-2", " --stage"), "no pod has changed");
+  expectOutput(await run("up"), "release 2 is deployed");
+  expect(running()).toEqual({ PAY_KEY: "value-2" });
 });

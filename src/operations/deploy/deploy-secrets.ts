@@ -1,0 +1,64 @@
+import { list } from "../../plan/util/index.ts";
+import type { Flags, Run } from "../stack/run.ts";
+import type { NewValue } from "../secrets/secret-input.ts";
+import { clusterForm, staysOnMachine } from "../records/secret-keys.ts";
+import { Interrupted } from "../../system/errors.ts";
+import { openStore, releasedSecrets } from "../secrets/stack-store.ts";
+import { deployStack } from "./deploy-stack.ts";
+import { readForGuard } from "../stack/open-cluster.ts";
+import { readRunningValues } from "../secrets/running-values.ts";
+
+/**
+ * Gives the pods the values that `secret set` has saved. It deploys the release that serves, as the checkout may have other code.
+ *
+ * @param up the command that deploys the values with the checkout
+ * @throws without `--stage`, if pods keep an old value
+ */
+export async function deploySecrets(run: Run<Flags<"stage">>, saved: readonly NewValue[], up: string): Promise<void> {
+  const { stack, options, log } = run;
+  const values = saved.filter((secret) => !staysOnMachine(secret));
+  if (values.length === 0) return;
+  const used =
+    options.stage === true
+      ? []
+      : await replacePods(run, values).catch((error: unknown) => {
+          if (error instanceof Error && !(error instanceof Interrupted))
+            error.message += `\nthe new value is saved, but pods may not have it; correct the value or the cause above, and run npx quorum secret set --stack ${stack.name} again`;
+          throw error;
+        });
+  const others = values.filter((value) => !used.includes(value));
+  await refuseOldValues(run, others, `no deployed release has this secret, so deploy your checkout: ${up}`);
+  if (used.length === 0) return log(`no pod has changed; ${up} deploys ${values.length === 1 ? "it" : "them"}`);
+  if (others.length > 0) log(`no pod uses ${list(others.map(({ key }) => key))} before ${up}`);
+  log(`the pods run with the new ${used.length === 1 ? "value" : "values"}`);
+}
+
+/** @returns the values that the last deployed release uses */
+async function replacePods(run: Run, values: readonly NewValue[]): Promise<NewValue[]> {
+  const store = await openStore(run.stack);
+  const deployed = (await releasedSecrets(store)).find(({ release }) => release.result === "deployed");
+  const used = values.filter(({ key }) => deployed?.secrets.some((secret) => secret.key === key));
+  if (used.length === 0) return [];
+  const secrets = new Map(used.map((secret) => [secret.key, clusterForm(secret, secret.value, store.config)]));
+  await deployStack(run, { from: "serving", secrets }, { isStage: true });
+  return used;
+}
+
+/** For values that this command cannot deploy. @throws without `--stage`, if a Secret of the stack has another value */
+export async function refuseOldValues(
+  run: Run<Flags<"stage">>,
+  values: readonly NewValue[],
+  fix: string,
+): Promise<void> {
+  if (run.options.stage === true || values.length === 0) return;
+  const holders = await readForGuard(run.stack, async (kubectl, config) => {
+    const running = await readRunningValues(run, kubectl, values);
+    return values.flatMap((secret) => {
+      const found = running.get(secret.key);
+      if (found?.isInSecret !== true) return [];
+      return clusterForm(secret, found.value, config) === clusterForm(secret, secret.value, config) ? [] : found.object;
+    });
+  });
+  if (holders !== undefined && holders.length > 0)
+    throw new Error(`the old value stays in ${list([...new Set(holders)])}; ${fix}`);
+}
