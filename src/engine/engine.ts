@@ -14,7 +14,10 @@ export interface Counts {
 
 /** Deploys one stack. The direct engine and the Pulumi CLI implement it, and both enforce the policy. */
 export interface Engine {
-  up(options: UpOptions): Promise<{ readonly outputs: Outputs; readonly summary?: Counts | undefined }>;
+  /** `isPartial` is whether it has left out workloads, although quorum has given it no targets. */
+  up(
+    options: UpOptions,
+  ): Promise<{ readonly outputs: Outputs; readonly summary?: Counts | undefined; readonly isPartial?: boolean }>;
   /** The outputs of the last `up`; empty if there was none. */
   outputs(showsSecrets: boolean): Promise<Outputs>;
   /**

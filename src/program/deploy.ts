@@ -32,6 +32,7 @@ import { createTraffic } from "./traffic.ts";
 import { objectTransformations } from "./transformations.ts";
 import { logWarnings } from "./warnings.ts";
 import { markUserComponents } from "./user-components.ts";
+import { annotateForRun } from "./run-annotations.ts";
 
 /** These read the cluster, and can stop the program before any object changes. */
 const preflightChecks = [
@@ -73,7 +74,7 @@ async function declareStack(options: DeployOptions, supervisor: Supervisor | und
   // Host steps and images are declared next, before the transformations of objects are known.
   pulumi.runtime.registerStackTransformation(markSecrets(secrets, (type) => !type.startsWith("kubernetes:")));
   const cluster = new ControlPlane("control-plane", config.controlPlane);
-  await supervisor?.check(cluster.access, options);
+  const annotations = await supervisor?.check(cluster.access, options);
   const context = await withDetectedCluster(openStack(config, stack, cluster, localNodes));
   await Promise.all(preflightChecks.map((check) => check(context)));
 
@@ -81,6 +82,7 @@ async function declareStack(options: DeployOptions, supervisor: Supervisor | und
   const patches = new ObjectPatches(config.patches);
   for (const transformation of objectTransformations(context, { services, patches, secrets }))
     pulumi.runtime.registerStackTransformation(transformation);
+  if (isPulumiEngine()) pulumi.runtime.registerStackTransformation(annotateForRun(annotations));
   if (supervisor !== undefined) pulumi.runtime.registerStackTransformation(supervisor.transform);
   const platform = await createObjects({ ...context, config: withProgramValues(context.config, values) });
   pulumi.runtime.registerStackTransformation(markUserComponents);

@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import * as pulumi from "@pulumi/pulumi";
 import type { ClusterAccess } from "../../components/control-plane/control-plane.ts";
-import { change } from "../../components/platform/managed-labels.ts";
 import { checkedVariable, runnerOf } from "../config/runner.ts";
 import type { Metadata } from "../plan/cluster/index.ts";
 import { isMapping, mapValues, parseJson } from "../plan/util/index.ts";
@@ -13,9 +12,10 @@ import type { StackContext } from "./context.ts";
 import type { DeployOptions } from "./deploy-types.ts";
 import { knownCluster, knownValue } from "./known-value.ts";
 import { secretKeys } from "./load-config.ts";
+import type { RunAnnotations } from "./run-annotations.ts";
 
-/** An annotation whose new value makes Pulumi apply an object again, although its state shows no change. */
-export const reappliedAnnotation = "quorum.dev/reapplied";
+/** Pulumi's language host kills a program 5 s after it has interrupted it. */
+const lingerMilliseconds = 4000;
 
 /** Whether Pulumi's engine runs the program, also as an inline program of the Automation API, for which `hasEngine` is false. */
 export const isPulumiEngine = (): boolean =>
@@ -40,19 +40,23 @@ export interface SupervisorRequest {
   readonly isPartial: boolean;
 }
 
-/** A later line that the supervisor reads. If its input ends before `declared`, the run has failed. */
+/** A later line that the supervisor reads. If its input ends before `declared` or `failed`, Pulumi's engine has failed or was cancelled. */
 export interface ProgramMessage {
   /** The references of the stack's builds. */
   readonly images?: readonly string[];
   /** `KIND/NAME` of all objects, once Pulumi has written them. It deletes the others when the program has ended. */
   readonly declared?: readonly string[];
+  /** The run has failed, and the program waits for the rollback. */
+  readonly failed?: true;
 }
 
 /** A line that the supervisor writes. */
 export interface SupervisorMessage {
   readonly log?: string;
-  /** The checks have passed. It has the values of `reappliedAnnotation`, by `KIND/NAME`. */
-  readonly passed?: Readonly<Record<string, string>>;
+  /** The checks have passed. */
+  readonly passed?: RunAnnotations;
+  /** A rollout has failed, although the provider still waits for it. */
+  readonly stop?: true;
   readonly error?: string;
 }
 
@@ -62,7 +66,7 @@ export interface SupervisorMessage {
  */
 export class Supervisor {
   readonly #child: ChildProcessWithoutNullStreams;
-  #onPassed: (reapplied: Readonly<Record<string, string>>) => void = () => undefined;
+  #onPassed: (annotations: RunAnnotations) => void = () => undefined;
   readonly #ended: Promise<void>;
   readonly #objects: {
     readonly kind: string;
@@ -70,8 +74,9 @@ export class Supervisor {
     readonly resource: pulumi.Resource;
   }[] = [];
   readonly #mode: SupervisorRequest["mode"];
-  /** Undefined until the checks have passed. */
-  #reapplied: Readonly<Record<string, string>> | undefined;
+  #hasPassed = false;
+  /** Whether Pulumi's engine has ended the run, and shows only what the program prints. */
+  #isLeaving = false;
 
   /** @returns undefined with the direct engine and with mocks, and if a command of quorum has run the checks */
   static start(): Supervisor | undefined {
@@ -92,10 +97,15 @@ export class Supervisor {
     this.#child = spawn(process.execPath, [launcher, "supervise"], {
       cwd: projectRoot,
       env: Object.fromEntries(inherited),
+      // After a failed resource, the engine interrupts and kills the program's process group, which would end the rollback.
+      detached: true,
+      windowsHide: true,
     });
     this.#child.stdin.on("error", () => undefined);
     this.#ended = this.#listen();
     this.#ended.catch(() => undefined);
+    // An inline program shares its process with others.
+    if (mode === "up" && pulumi.runtime.hasEngine()) process.on("SIGINT", this.#leave).on("beforeExit", this.#leave);
   }
 
   async #listen(): Promise<void> {
@@ -103,20 +113,29 @@ export class Supervisor {
     this.#child.stderr.on("data", (text: Buffer) => (stderr += text.toString()));
     const closed = new Promise((resolve) => this.#child.on("close", resolve).on("error", resolve));
     for await (const line of createInterface({ input: this.#child.stdout })) {
-      const { log, passed, error = failure } = parseJson(line, "the output of quorum supervise") as SupervisorMessage;
+      const {
+        log,
+        passed,
+        stop,
+        error = failure,
+      } = parseJson(line, "the output of quorum supervise") as SupervisorMessage;
       const [, warning] = /^(?:warning: |(?=advisory: ))(.*)/s.exec(log ?? "") ?? [];
-      if (log !== undefined) void (warning === undefined ? pulumi.log.info(log) : pulumi.log.warn(warning));
+      if (log !== undefined && this.#isLeaving) console.error(log);
+      else if (log !== undefined) void (warning === undefined ? pulumi.log.info(log) : pulumi.log.warn(warning));
       if (passed !== undefined) this.#onPassed(passed);
+      if (stop === true) this.#stop();
       failure = error;
     }
-    if ((await closed) === 0) return;
+    const code = await closed;
+    if (!this.#isLeaving) process.off("SIGINT", this.#leave).off("beforeExit", this.#leave);
+    if (code === 0) return;
     const message = failure || `quorum supervise failed: ${stderr.trim()}`;
     // Once the program has returned, Pulumi prints an error's stack trace in place of its message.
     throw Object.assign(new pulumi.RunError(message), { stack: message });
   }
 
   /** @throws RunError with what `npx quorum up` would refuse */
-  async check(access: ClusterAccess, { extend, ...variables }: DeployOptions): Promise<void> {
+  async check(access: ClusterAccess, { extend, ...variables }: DeployOptions): Promise<RunAnnotations> {
     const values = pulumi.runtime.allConfig();
     const request: SupervisorRequest = {
       mode: this.#mode,
@@ -126,27 +145,22 @@ export class Supervisor {
       isPartial: extend !== undefined,
     };
     this.#send(request);
-    this.#reapplied = await new Promise((resolve, reject) => {
+    const annotations = await new Promise<RunAnnotations>((resolve, reject) => {
       this.#onPassed = resolve;
       this.#ended.then(() => reject(new pulumi.RunError("quorum supervise has ended without a result")), reject);
     });
     // If the program ends before its objects are written, the end of its input tells the supervisor.
     this.#keepAlive(false);
+    this.#hasPassed = true;
+    return annotations;
   }
 
-  /** Notes each object, and annotates those that Pulumi must apply again. */
-  readonly transform: pulumi.ResourceTransformation = ({ type, props, opts, resource }) => {
+  /** Notes each object. */
+  readonly transform: pulumi.ResourceTransformation = ({ type, props, resource }) => {
     const { kind, metadata } = props as { readonly kind?: string; readonly metadata?: pulumi.Input<Metadata> };
     if (!type.startsWith("kubernetes:") || kind === undefined || metadata === undefined) return undefined;
     this.#objects.push({ kind, metadata, resource });
-    if (!Object.keys(this.#reapplied ?? {}).some((key) => key.startsWith(`${kind}/`))) return undefined;
-    const annotated = change(metadata, (known) => {
-      const value = this.#reapplied?.[`${kind}/${known.name}`];
-      return value === undefined
-        ? known
-        : { ...known, annotations: { ...known.annotations, [reappliedAnnotation]: value } };
-    });
-    return { props: { ...props, metadata: annotated }, opts };
+    return undefined;
   };
 
   /** Ends the deployment once Pulumi has written the objects that are declared by now. The program fails if that end does. */
@@ -175,13 +189,41 @@ export class Supervisor {
 
   /** Tells the supervisor that the run has failed, and waits until it has recorded that. */
   async abort(): Promise<void> {
-    const isRunning = this.#reapplied !== undefined && this.#child.exitCode === null;
+    const isRunning = this.#hasPassed && this.#child.exitCode === null;
+    if (isRunning) this.#send({ failed: true });
     this.#keepAlive(true);
     this.#child.stdin.end();
     await this.#ended.catch(async (error: unknown) => {
       if (isRunning) await pulumi.log.warn((error as Error).message);
     });
   }
+
+  /**
+   * Withholds all further resources from Pulumi. The rollback ends the provider's wait, after which Pulumi would deploy what depends on the
+   * failed workload. An inline program would never end, so there the provider must give up first.
+   */
+  #stop(): void {
+    if (!pulumi.runtime.hasEngine()) return;
+    Object.assign(pulumi.runtime.getMonitor() ?? {}, { registerResource: () => undefined });
+    this.#send({ failed: true });
+    this.#keepAlive(true);
+    // This unhandled rejection fails the program. Otherwise Pulumi would delete the resources that were withheld.
+    void this.#ended.then(() => Promise.reject(new pulumi.RunError("a rollout was stuck; run pulumi up again")));
+  }
+
+  /** Waits for the supervisor for as long as Pulumi allows it, after Ctrl-C or a failed resource. */
+  readonly #leave = (): void => {
+    if (this.#isLeaving) return;
+    this.#isLeaving = true;
+    this.#child.stdin.end();
+    const exit = (line: string) => process.stderr.write(line, () => process.exit(130));
+    const later = `quorum ends this release in the background; for the result, run npx quorum status --stack ${pulumi.getStack()}\n`;
+    setTimeout(() => exit(later), lingerMilliseconds);
+    this.#ended.then(
+      () => exit(""),
+      (error: Error) => exit(`${error.message}\n`),
+    );
+  };
 
   #send(message: SupervisorRequest | ProgramMessage): void {
     this.#child.stdin.write(`${JSON.stringify(message)}\n`);

@@ -14,6 +14,8 @@ export interface ProcessOptions {
   readonly evenIfInterrupted?: boolean;
   /** Kills the child process. */
   readonly signal?: AbortSignal | undefined;
+  /** What `signal` sends to it. @default SIGTERM */
+  readonly killSignal?: NodeJS.Signals;
   /** The child uses this process's own terminal; nothing is captured, or with `messages` only its standard output. */
   readonly inherit?: boolean | "messages";
 }
@@ -71,7 +73,7 @@ export function runProcess(
       env: { ...process.env, ...options.env },
       stdio: options.inherit ? ["inherit", options.inherit === true ? messageStream().fd : "pipe", "inherit"] : "pipe",
     });
-    const stop = () => child.kill("SIGTERM");
+    const stop = () => child.kill(interruption.signal.aborted ? "SIGTERM" : (options.killSignal ?? "SIGTERM"));
     if (options.signal?.aborted === true) stop();
     options.signal?.addEventListener("abort", stop, { once: true });
     if (options.evenIfInterrupted !== true) interruption.signal.addEventListener("abort", stop, { once: true });

@@ -14,7 +14,7 @@ import type { DeployOptions } from "../../program/deploy-types.ts";
 import { hostStepArgs } from "../../program/host-step-args.ts";
 import { deploy } from "../../program/deploy.ts";
 import type { ProgramMessage, SupervisorMessage, SupervisorRequest } from "../../program/supervisor.ts";
-import { describeFailure, exitCodeOf } from "../../system/errors.ts";
+import { describeFailure, exitCodeOf, Interrupted } from "../../system/errors.ts";
 import { displayTasks } from "../../system/progress.ts";
 import { reserveStdout } from "../../system/terminal.ts";
 import { addLineNumbers } from "../../config/stack-lines.ts";
@@ -23,6 +23,7 @@ import { openSession } from "../../operations/stack/open-engine.ts";
 import { readOptions } from "../options/options.ts";
 import type { Run } from "../../operations/stack/run.ts";
 import { checkDeferredSteps, offNodesOf } from "../../operations/deploy/unchanged-hosts.ts";
+import { interrupt } from "../../system/process.ts";
 
 const send = (message: SupervisorMessage): void => void process.stdout.write(`${JSON.stringify(message)}\n`);
 const nothing = (): undefined => undefined;
@@ -34,31 +35,54 @@ export async function superviseCommand(argv: string[]): Promise<number> {
   using _stdout = reserveStdout();
   // Pulumi shows the progress.
   using _progress = displayTasks({ isTerminal: false, show: nothing, finish: nothing, close: nothing });
-  const messages = readMessages();
+  const channel = openChannel();
   try {
-    const request = (await messages.next()).value as SupervisorRequest | undefined;
+    const request = (await channel.messages.next()).value as SupervisorRequest | undefined;
     if (request === undefined) return 0;
     const stack = new RunningStack(request.config);
     const run: Run = { options: { ...options, stack: stack.name }, stack, log: (log) => send({ log }) };
-    await superviseRun(run, request, messages as AsyncIterable<ProgramMessage>);
+    await superviseRun(run, request, channel);
     return 0;
   } catch (error) {
-    send({ error: describeFailure(addLineNumbers(error), process.env["QUORUM_DEBUG"] === "1") });
+    const failure = describeFailure(addLineNumbers(error), process.env["QUORUM_DEBUG"] === "1");
+    send({ error: error instanceof Interrupted ? "the deployment is unfinished; run pulumi up again" : failure });
     return exitCodeOf(error);
   } finally {
     process.stdin.destroy();
   }
 }
 
-async function* readMessages(): AsyncGenerator {
-  for await (const line of createInterface({ input: process.stdin })) yield parseJson(line, "the program's message");
+/** The connection to the program. */
+interface Channel extends Pick<RunningProgram, "proceed"> {
+  readonly messages: AsyncGenerator;
 }
 
-async function superviseRun(
-  run: Run,
-  request: SupervisorRequest,
-  messages: AsyncIterable<ProgramMessage>,
-): Promise<void> {
+/** This process gets no signal from Pulumi. The end of the program interrupts it, unless a rollout may have to be rolled back. */
+function openChannel(): Channel {
+  let isWriting = false;
+  process.stdin.on("end", () => isWriting || interrupt());
+  async function* read(): AsyncGenerator {
+    try {
+      for await (const line of createInterface({ input: process.stdin })) {
+        const message = parseJson(line, "the program's message") as ProgramMessage;
+        if (message.declared !== undefined) isWriting = false;
+        yield message;
+      }
+    } finally {
+      // A paused stream does not report its end.
+      process.stdin.resume();
+    }
+  }
+  return {
+    messages: read(),
+    proceed: (passed) => {
+      isWriting = true;
+      send({ passed });
+    },
+  };
+}
+
+async function superviseRun(run: Run, request: SupervisorRequest, { proceed, messages }: Channel): Promise<void> {
   const { mode, kubeconfig, isPartial } = request;
   const config = run.stack.config();
   const ownHosts =
@@ -68,8 +92,9 @@ async function superviseRun(
     isUp: mode === "up",
     mayBeDown: mode === "preview",
     isPartial,
-    proceed: (passed) => send({ passed }),
-    messages,
+    proceed,
+    stop: () => send({ stop: true }),
+    messages: messages as AsyncIterable<ProgramMessage>,
   };
   const session: Session = {
     ...(await openSession(run)),
@@ -81,7 +106,7 @@ async function superviseRun(
   };
   if (mode !== "up") return checkProgram(session, program);
   const up = (hooks: Parameters<typeof superviseProgram>[2]) =>
-    superviseProgram(session, program, hooks).then(() => ({ outputs: {} }));
+    superviseProgram(session, program, hooks).then((result) => ({ ...result, outputs: {} }));
   const { controlPlane } = config;
   const skipsHosts = controlPlane.mode === "kubeadm" && hostStepArgs(controlPlane.ssh).defersChanges === true;
   if (skipsHosts) await checkDeferredSteps(run);

@@ -166,7 +166,7 @@ export class RolloutWatch {
 }
 
 /** Whether others would wait in vain for a workload with this cause. */
-const isFailure = ({ blocks, restarts, id }: Cause): boolean =>
+export const isFailure = ({ blocks, restarts, id }: Cause): boolean =>
   blocks !== undefined || restarts !== undefined || ["scheduling", "port", "loopback"].includes(id);
 
 const withoutLog = (cause: Cause): Cause => ({

@@ -169,12 +169,16 @@ export function transferFields(live: KubeObject, to: string, from: readonly stri
 export async function replaceAll(
   kubectl: Kubectl,
   objects: readonly KubeObject[],
-  { transfer, isLeft }: { transfer: (live: KubeObject) => KubeObject; isLeft: (live: KubeObject) => boolean },
+  {
+    transfer,
+    isLeft,
+    ...options
+  }: { transfer: (live: KubeObject) => KubeObject; isLeft: (live: KubeObject) => boolean; manager?: string },
 ): Promise<void> {
   let remaining = objects.filter(isLeft);
   for (let attempt = 1; remaining.length > 0; attempt++) {
     try {
-      await kubectl.replace(remaining.map(transfer), { dryRun: false });
+      await kubectl.replace(remaining.map(transfer), { dryRun: false, ...options });
       return;
     } catch (error) {
       if (!hasReason(error, "Conflict") || attempt === 5) throw error;

@@ -4,7 +4,7 @@ import { offline } from "../../config/offline.ts";
 import { recordOf } from "../../config/record-file.ts";
 import { defaultsOfValues } from "../../config/schema/editions.ts";
 import { kubeconfigStep } from "../../plan/control-plane/steps/index.ts";
-import { reappliedAnnotation } from "../../program/supervisor.ts";
+import { reappliedAnnotation } from "../../program/run-annotations.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { liveEntry } from "../inventory/adopt.ts";
 import { lossesOfRemoval } from "../inventory/data-loss.ts";
@@ -30,6 +30,7 @@ import {
   type Session,
 } from "../session/session.ts";
 import { stateEntries } from "./state-objects.ts";
+import { skipAwaitAnnotation } from "./annotate-run.ts";
 
 /** A run of Pulumi's engine that is to be checked. */
 export interface PulumiRun {
@@ -126,9 +127,15 @@ async function evaluateObjects(
     },
     true,
   );
-  const ignored = `metadata.annotations["${reappliedAnnotation}"]`;
+  const ignored = ({ kind }: KubeObject) =>
+    [reappliedAnnotation, ...(servingKinds.has(kind) ? [skipAwaitAnnotation] : [])].map(
+      (key) => `metadata.annotations["${key}"]`,
+    );
   const objects = objectsOf(silent, resources);
-  return { resources, objects: objects.map((each) => ({ ...each, ignoreChanges: [...each.ignoreChanges, ignored] })) };
+  return {
+    resources,
+    objects: objects.map((each) => ({ ...each, ignoreChanges: [...each.ignoreChanges, ...ignored(each.object)] })),
+  };
 }
 
 async function acquireIfPermitted({ kubectl, home }: OpenStack, log: Session["log"]): Promise<Lease | undefined> {

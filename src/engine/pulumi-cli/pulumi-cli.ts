@@ -4,7 +4,7 @@ import { checkedVariable } from "../../config/runner.ts";
 import { parseReference } from "../../oci/reference.ts";
 import { Repository } from "../../oci/repository.ts";
 import { count, parseJson } from "../../plan/util/index.ts";
-import { ExitError } from "../../system/errors.ts";
+import { describeFailure, ExitError, Interrupted } from "../../system/errors.ts";
 import { writePrivate } from "../../system/files.ts";
 import { lastLines } from "../../system/process.ts";
 import { withoutTasks } from "../../system/progress.ts";
@@ -43,6 +43,10 @@ import { deleteKeptLines } from "../inventory/delete-kept.ts";
 import { isRollback } from "../../config/rollback-run.ts";
 import { sparingFlags } from "./spare-user-resources.ts";
 import { confirmLosses, lossesOfDown, lossesOfUp } from "./user-losses.ts";
+import { annotationsVariable } from "../../program/run-annotations.ts";
+import { annotationsFor } from "./annotate-run.ts";
+import { withRecreated } from "./recreated-objects.ts";
+import { userResources } from "../runtime/user-resources.ts";
 
 /** The Pulumi CLI on a stack that exists. */
 export interface Pulumi {
@@ -112,18 +116,23 @@ export async function openPulumi(options: PulumiSettings): Promise<Pulumi> {
 const show = async (onStack: OnStack, args: readonly string[]): Promise<void> =>
   expectSuccess(args[0] ?? "", await onStack(args, { inherit: true }));
 
+function annotating(cli: OnStack, { cluster }: CheckedStack, isUp: boolean): OnStack {
+  const annotations = JSON.stringify(annotationsFor(cluster?.plan.changes ?? [], isUp));
+  return (args, options) => cli(args, { ...options, env: { ...options?.env, [annotationsVariable]: annotations } });
+}
+
 async function previewWith(
   cli: OnStack,
   settings: PulumiSettings,
   { json, targets, expectsNoChange }: { json: boolean; targets: readonly Target[]; expectsNoChange: boolean },
 ): Promise<void> {
   const [state, session] = [await exportState(cli, "--show-secrets"), await settings.session()];
-  const { onStack } = openHostSteps(cli, state, settings);
   const access = accessOf(readPulumiState(state), settings);
   const checked = await checkStack(
     { ...session, targets },
     { access, state, isUp: false, mayBeDown: !expectsNoChange },
   );
+  const { onStack } = openHostSteps(annotating(cli, checked, false), state, settings);
   reportHiddenSecrets(session);
   await reportChecks(session, checked);
   reportReruns(settings, checked);
@@ -157,7 +166,6 @@ async function upWith(
 ): Promise<Outputs> {
   const exported = await exportState(cli, "--show-secrets");
   const state = readPulumiState(exported);
-  const { onStack, runOwnSteps } = openHostSteps(cli, exported, settings);
   const session = { ...(await settings.session()), targets };
   // The hosts of a stack that the direct engine has created have its kubeconfig.
   const access =
@@ -166,6 +174,7 @@ async function upWith(
   const mayBeDown = settings.existingCluster === undefined;
   await using checked = await checkStack(session, { access, state: exported, isUp: true, mayBeDown });
   const { cluster } = checked;
+  const { onStack, runOwnSteps } = openHostSteps(annotating(cli, checked, true), exported, settings);
   const { resources } = parseState(exported);
   const isSparing = isRollback(session.config.values) && targets.length === 0 && !state.isEmpty;
   const flags = isSparing
@@ -218,11 +227,14 @@ async function upWith(
     ...(cluster === undefined && { [checkedVariable]: "policy" }),
   };
   let after = state;
-  await supervise(session, checked, async () => {
+  // Cancelling could leave one of the user's own resources half created.
+  const mayCancel = isSparing || userResources(checked.resources).size === 0;
+  await supervise(session, checked, async (stuck) => {
     if (cluster !== undefined)
       await keepClaims(deletedOf(cluster.plan.removals), { ...session, kubectl: cluster.kubectl });
     const args = [...change, ...(isStale && !refreshesLater ? ["--refresh"] : [])];
-    const failure = failureOf("up", await withoutTasks(() => onStack(args, { inherit: true, env })));
+    const options = { inherit: true, env, signal: mayCancel ? stuck : undefined, killSignal: "SIGINT" } as const;
+    const failure = failureOf("up", await withoutTasks(() => onStack(args, options)));
     after = await exportState(onStack, "--show-secrets").then(readPulumiState, (error: unknown) => {
       // The failure of `up` is the one to report.
       if (failure === undefined) throw error;
@@ -232,12 +244,31 @@ async function upWith(
     const images = after.images.map(({ imageName, digest }) => `${withoutTag(imageName)}@${digest}`);
     if (now !== undefined) await onRollout?.(rolloutOf(checked, images));
     return { failure, access: now };
+  }).catch(async (error: unknown) => {
+    if (!(error instanceof Interrupted)) await recordRecreated(onStack, checked, exported, settings);
+    throw error;
   });
   // After a takeover the provider records in the state that it adopted the objects; without that, every preview would show a change.
   if (takesOver || refreshesLater)
     expectSuccess("up", await onStack([...change, ...(refreshesLater ? ["--refresh"] : [])]));
   await reportImages(after.images, settings);
   return readOutputs(onStack);
+}
+
+/** Only warns if it fails, as the failure of the release is the one to report. */
+async function recordRecreated(
+  onStack: OnStack,
+  { cluster }: CheckedStack,
+  before: string,
+  settings: PulumiSettings,
+): Promise<void> {
+  if (cluster === undefined || cluster.plan.removals.length === 0) return;
+  try {
+    const state = await withRecreated(cluster.kubectl, before, await exportState(onStack, "--show-secrets"));
+    if (state !== undefined) await importState(onStack, state, settings);
+  } catch (error) {
+    settings.log(`warning: Pulumi's state may lack objects that were restored: ${describeFailure(error, false)}`);
+  }
 }
 
 function reportReruns({ log }: PulumiSettings, { cluster }: CheckedStack): void {

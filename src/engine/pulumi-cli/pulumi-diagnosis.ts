@@ -1,32 +1,39 @@
 import { repeatDuring } from "../../system/concurrency.ts";
 import { maskSecrets } from "../../system/secret-values.ts";
-import { RolloutWatch } from "../diagnosis/rollout-watch.ts";
+import { isFailure, RolloutWatch } from "../diagnosis/rollout-watch.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
 import { hasRunningPod, isMigration } from "../kubernetes/migrations.ts";
 import { getMany } from "../kubernetes/read-objects.ts";
-import { readinessOf } from "../kubernetes/readiness.ts";
+import { observed, readinessOf } from "../kubernetes/readiness.ts";
 import { pendingOf, type WaitSettings } from "../rollout/wait.ts";
 import type { KubeObject } from "../runtime/objects.ts";
+import { skipsAwait } from "./annotate-run.ts";
 
 const lookMilliseconds = 4000;
 /** How long the provider waits for other Jobs. */
 const startSeconds = 600;
+
+/** A workload that has been unready for this long when Pulumi ends has reached the provider's limit of ten minutes. */
+const overdueSeconds = 570;
 
 const versionOf = ({ metadata }: KubeObject): string => [metadata["uid"], metadata["generation"]].join();
 
 /**
  * Reports the causes of failing workloads while the Pulumi CLI runs, which waits for ten minutes without naming one.
  *
+ * @param runCli gets a signal once a Deployment is stuck beyond its progress deadline, which the provider ignores
  * @param read the stack's workloads and Jobs
- * @returns the CLI's result, and the diagnosis after it if it has failed
+ * @returns the CLI's result, and if it has failed, the diagnosis and the workloads and Jobs that it has waited for in vain
  */
 export async function diagnoseDuring<Result extends { readonly failure: string | undefined }>(
-  runCli: () => Promise<Result>,
+  runCli: (stuck: AbortSignal) => Promise<Result>,
   read: () => Promise<readonly KubeObject[]>,
   { kubectl, services, log }: Pick<WaitSettings, "kubectl" | "services" | "log">,
-): Promise<{ result: Result; lines: string[] }> {
+): Promise<{ result: Result; lines: string[]; failed: KubeObject[] }> {
   const watch = new RolloutWatch({ kubectl, services });
   const idleSince = new Map<unknown, number>();
+  const unreadySince = new Map<string, number>();
+  const stuck = new AbortController();
   let before: ReadonlySet<string> | undefined;
   const observe = async (isLast: boolean) => {
     const workloads = await read();
@@ -39,14 +46,32 @@ export async function diagnoseDuring<Result extends { readonly failure: string |
     );
     const waiting = workloads.filter((job) => isMigration(job) && !readinessOf(job).ready && !readinessOf(job).failed);
     if (!isLast) await failUnstarted(kubectl, waiting, idleSince);
-    return state;
+    const awaited = pendingOf(workloads)
+      .map(({ object }) => object)
+      .filter((object) => !before?.has(versionOf(object)) && !skipsAwait(object));
+    const causesOf = (object: KubeObject) => state.diagnoses.find(({ workload }) => workload === object)?.causes ?? [];
+    const isLate = (object: KubeObject) => observed(object) && causesOf(object).some(({ id }) => id === "deadline");
+    if (!isLast && awaited.some((object) => state.stuck.includes(object) && isLate(object))) stuck.abort();
+    const now = performance.now();
+    for (const version of awaited.map(versionOf)) if (!unreadySince.has(version)) unreadySince.set(version, now);
+    // Pulumi waits for a migration without a limit.
+    const isOverdue = (object: KubeObject) =>
+      !isMigration(object) && now - (unreadySince.get(versionOf(object)) ?? now) > overdueSeconds * 1000;
+    const failed = awaited.filter(
+      (object) => readinessOf(object).failed === true || causesOf(object).some(isFailure) || isOverdue(object),
+    );
+    return { ...state, failed };
   };
   const report = async () => {
     for (const line of (await observe(false)).news) log(maskSecrets(line));
   };
-  const result = await repeatDuring(runCli, report, lookMilliseconds);
+  const result = await repeatDuring(() => runCli(stuck.signal), report, lookMilliseconds);
   const last = result.failure === undefined ? undefined : await observe(true).catch(() => undefined);
-  return { result, lines: (last?.diagnoses ?? []).flatMap(({ lines }) => lines).map(maskSecrets) };
+  return {
+    result,
+    lines: (last?.diagnoses ?? []).flatMap(({ lines }) => lines).map(maskSecrets),
+    failed: last?.failed ?? [],
+  };
 }
 
 /**

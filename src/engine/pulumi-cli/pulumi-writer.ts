@@ -1,40 +1,78 @@
-import type { Kubectl } from "../kubernetes/kubectl.ts";
-import type { RollbackWriter } from "../rollout/rollback-writer.ts";
-import { identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
-import { withTemplate } from "../kubernetes/live-fields.ts";
+import { isDeepStrictEqual } from "node:util";
+import { reappliedAnnotation } from "../../program/run-annotations.ts";
+import { appliersOf, handToPulumi, managersOf, replaceAll, transferFields } from "../inventory/adopt.ts";
+import { type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
 import { withContent } from "../kubernetes/last-good.ts";
-import { hasReason } from "../../system/kubectl-errors.ts";
+import { annotationsOf, specOf, withTemplate } from "../kubernetes/live-fields.ts";
+import type { ObjectChange } from "../planner/changes.ts";
+import type { RollbackWriter } from "../rollout/rollback-writer.ts";
+import { identityOf, type KubeObject } from "../runtime/objects.ts";
+import { disabled, isScaledDown } from "./disabled-objects.ts";
 
+/** The field manager that Pulumi's provider uses without server-side apply. Its next update takes over the fields of that manager. */
+export const rollbackManager = "pulumi-kubernetes";
+
+/** Pulumi's state keeps the failed release, so each object gets a new value of the annotation that the next run copies into its program. */
 export function pulumiWriter(kubectl: Kubectl): RollbackWriter {
   return {
-    revert: revertByReplace(kubectl),
-    apply: async (objects) => void (await kubectl.replace(objects, { dryRun: false, manager: "pulumi-kubernetes" })),
-    // Pulumi's state has them.
-    remove: (objects) => Promise.resolve(objects),
+    revert: async (workload, { template, files }) => {
+      const earlier = new LiveObjects(files);
+      await edit(kubectl, [...files, workload], (live) => {
+        const file = earlier.find(identityOf(live));
+        if (file === undefined) return withTemplate(live, template);
+        const restored = withContent(live, file);
+        return live["immutable"] === true || isDeepStrictEqual(restored, live) ? undefined : restored;
+      });
+    },
+    apply: (objects) => applyAsProvider(kubectl, objects),
+    // The provider does not create an object that is in its state, and fails to update one that is gone.
+    remove: async (objects) => {
+      await edit(kubectl, objects, disabled);
+      return objects;
+    },
   };
 }
 
-/**
- * Rolls back with the field manager that Pulumi's provider uses without server-side apply: its next update takes ownership of that
- * manager's fields.
- */
-function revertByReplace(kubectl: Kubectl): RollbackWriter["revert"] {
-  return async (workload, { template, files }) => {
-    for (let attempt = 1; ; attempt++) {
-      const now = await kubectl.get([identityOf(workload), ...files.map(identityOf)]);
-      const then = new Map(files.map((file) => [keyOf(identityOf(file)), file]));
-      const restored = now.flatMap((object): KubeObject[] => {
-        const file = then.get(keyOf(identityOf(object)));
-        if (file === undefined) return [withTemplate(object, template)];
-        return object["immutable"] === true ? [] : [withContent(object, file)];
-      });
-      try {
-        await kubectl.replace(restored, { dryRun: false, manager: "pulumi-kubernetes" });
-        return;
-      } catch (error) {
-        // A controller may have written the object since we read it.
-        if (!hasReason(error, "Conflict") || attempt === 5) throw error;
-      }
-    }
-  };
+/** Gives a pod to each autoscaled workload that `remove` has disabled, as neither Pulumi nor its autoscaler would. */
+export async function resumeAutoscaled(kubectl: Kubectl, changes: readonly ObjectChange[]): Promise<void> {
+  const stopped = changes.flatMap(({ live, desired }) =>
+    live !== undefined && isScaledDown(live) && specOf(desired.object).replicas === undefined ? live : [],
+  );
+  const transfer = (live: KubeObject) => ({ ...live, spec: { ...specOf(live), replicas: 1 } });
+  await replaceAll(kubectl, stopped, { transfer, isLeft: isScaledDown, manager: rollbackManager });
+}
+
+function marked(object: KubeObject): KubeObject {
+  const annotations = { ...annotationsOf(object), [reappliedAnnotation]: String(Date.now()) };
+  return { ...object, metadata: { ...object.metadata, annotations } };
+}
+
+/** @param change returns undefined for an object that stays as it is */
+async function edit(
+  kubectl: Kubectl,
+  objects: readonly KubeObject[],
+  change: (live: KubeObject) => KubeObject | undefined,
+): Promise<void> {
+  await replaceAll(kubectl, await kubectl.get(objects.map(identityOf)), {
+    transfer: (live) => marked(change(live) ?? live),
+    isLeft: (live) => change(live) !== undefined,
+    manager: rollbackManager,
+  });
+}
+
+/** Only the manager of a field can remove it by omitting it. The provider has another one for each object, with a random name. */
+async function applyAsProvider(kubectl: Kubectl, objects: readonly KubeObject[]): Promise<void> {
+  const managerOf = (live: KubeObject | undefined) =>
+    (live && appliersOf(live).find((name) => name.startsWith(`${rollbackManager}-`))) ?? rollbackManager;
+  const found = await kubectl.get(objects.map(identityOf));
+  await replaceAll(kubectl, found, {
+    transfer: (live) => transferFields(live, managerOf(live), []),
+    isLeft: (live) => managersOf(live).some(({ manager }) => manager === rollbackManager),
+  });
+  const live = new LiveObjects(found);
+  for (const [manager, group] of Map.groupBy(objects, (object) => managerOf(live.find(identityOf(object))))) {
+    await kubectl.apply(group.map(marked), { dryRun: false, manager });
+    if (manager !== rollbackManager) continue;
+    await replaceAll(kubectl, await kubectl.get(group.map(identityOf)), { transfer: handToPulumi, isLeft: () => true });
+  }
 }

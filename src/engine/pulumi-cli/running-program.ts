@@ -1,25 +1,27 @@
 import { list } from "../../plan/util/index.ts";
-import { type ProgramMessage, reappliedAnnotation } from "../../program/supervisor.ts";
+import type { ProgramMessage } from "../../program/supervisor.ts";
 import { ExitError } from "../../system/errors.ts";
 import type { UpOptions } from "../engine.ts";
 import { liveEntry } from "../inventory/adopt.ts";
 import { refusedExitCode } from "../inventory/data-guards.ts";
 import { keepClaims } from "../inventory/keep-claims.ts";
 import { isOurs } from "../inventory/stack-home.ts";
-import { annotationsOf } from "../kubernetes/live-fields.ts";
 import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
 import type { Session } from "../session/session.ts";
 import { type CheckedStack, checkStack, findWorkloads, type PulumiRun } from "./check-stack.ts";
 import { reportChecks, rolloutOf, supervise } from "./supervise.ts";
+import type { RunAnnotations } from "../../program/run-annotations.ts";
+import { annotationsFor, nameOf } from "./annotate-run.ts";
+import { findUnwritten } from "./unwritten-workloads.ts";
 
 /** The program of a plain `pulumi up` or `preview`, which waits for its checks before it declares an object. */
 export interface RunningProgram extends PulumiRun {
-  /** Lets it continue. @param reapplied the values of `reappliedAnnotation`, by `KIND/NAME` */
-  readonly proceed: (reapplied: Readonly<Record<string, string>>) => void;
+  /** Lets it continue. */
+  readonly proceed: (annotations: RunAnnotations) => void;
+  /** Asks it to give Pulumi no further resource, and to report the run as failed. */
+  readonly stop: () => void;
   readonly messages: AsyncIterable<ProgramMessage>;
 }
-
-const nameOf = ({ kind, metadata }: KubeObject): string => `${kind}/${metadata.name}`;
 
 /** Checks the run of a program, and lets it continue. @throws with what is refused */
 export async function checkProgram(session: Session, program: RunningProgram): Promise<void> {
@@ -27,7 +29,7 @@ export async function checkProgram(session: Session, program: RunningProgram): P
   refuseTransfers(checked);
   warnAboutReruns(session, checked);
   await reportChecks(session, checked);
-  program.proceed(reappliedOf(checked));
+  program.proceed(annotationsFor(checked.cluster?.plan.changes ?? [], false, checked.cluster?.inventory));
 }
 
 /** Checks the run of a program, lets it continue, and ends it as quorum's own `up` of the Pulumi CLI. */
@@ -35,20 +37,31 @@ export async function superviseProgram(
   session: Session,
   program: RunningProgram,
   { onRollout }: UpOptions,
-): Promise<void> {
+): Promise<{ readonly isPartial: boolean }> {
   await using checked = await checkStack(session, program);
   refuseTransfers(checked);
   warnAboutReruns(session, checked);
-  await supervise(session, checked, async () => {
-    program.proceed(reappliedOf(checked));
-    for await (const { images, declared } of program.messages) {
-      if (images !== undefined) await onRollout?.(rolloutOf(checked, images));
+  const { cluster } = checked;
+  let built: readonly string[] = [];
+  await supervise({ ...session, lacksTimeoutOption: true }, checked, async (stuck) => {
+    stuck?.addEventListener("abort", program.stop);
+    program.proceed(annotationsFor(cluster?.plan.changes ?? [], true, cluster?.inventory));
+    const failure = "pulumi up has failed";
+    for await (const { images, declared, failed } of program.messages) {
+      if (failed === true) return { failure };
+      if (images !== undefined) await onRollout?.(rolloutOf(checked, (built = images)));
       if (declared === undefined) continue;
       await keepRemovedClaims(session, checked, new Set(declared));
       return { failure: undefined };
     }
-    return { failure: "pulumi up has failed" };
+    return { failure, mayBeCancelled: true };
   });
+  const unwritten = cluster === undefined ? [] : await findUnwritten(cluster.kubectl, cluster.plan.changes, built);
+  if (unwritten.length > 0)
+    session.log(
+      `warning: the pods of ${list(unwritten.map(nameOf))} are not as the stack file has them, because of --target or a change that Pulumi's state lacks; to deploy them, run npx quorum up --stack ${session.config.stack}`,
+    );
+  return { isPartial: unwritten.length > 0 };
 }
 
 /** A program cannot tell whether `--target` includes the new workload, so it must not stop the old one. */
@@ -70,18 +83,6 @@ function warnAboutReruns({ log }: Session, { cluster }: CheckedStack): void {
     log(
       `warning: the settings of the failed job ${name} have changed, but pulumi up only runs it again if what it executes has changed; otherwise, use npx quorum job run ${name}`,
     );
-}
-
-/** After `dev`, Pulumi's state hides that objects have changed. Those that were applied again earlier keep their value, which is no change. */
-function reappliedOf({ cluster }: CheckedStack): Record<string, string> {
-  const version = cluster?.inventory?.metadata["resourceVersion"] as string | undefined;
-  const values = (cluster?.plan.changes ?? []).flatMap(({ action, live }) => {
-    if (live === undefined) return [];
-    const value =
-      (action === "update" && live.kind !== "Job" ? version : undefined) ?? annotationsOf(live)[reappliedAnnotation];
-    return value === undefined ? [] : [[nameOf(live), value] as const];
-  });
-  return Object.fromEntries(values);
 }
 
 async function keepRemovedClaims(

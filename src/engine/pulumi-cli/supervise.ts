@@ -4,22 +4,24 @@ import { stopReplaced } from "../inventory/data-guards.ts";
 import { findLosses, warnOfLosses } from "../inventory/data-loss.ts";
 import { readInventory } from "../inventory/inventory.ts";
 import { withoutKubectlFields } from "../inventory/kubectl-fields.ts";
-import type { Kubectl, KubectlTarget } from "../kubernetes/kubectl.ts";
+import { type Kubectl, type KubectlTarget, LiveObjects } from "../kubernetes/kubectl.ts";
 import { readGoodStates, rollsBack } from "../kubernetes/last-good.ts";
-import { annotationsOf, servingKinds } from "../kubernetes/live-fields.ts";
+import { servingKinds } from "../kubernetes/live-fields.ts";
 import { managesGeneratedLabels, withUnmanagedLabels } from "../planner/one-off.ts";
 import { kubectlFieldsLines } from "../planner/report.ts";
 import { deleteUnstarted } from "../planner/unstarted-migrations.ts";
 import { AnswerWatch } from "../rollout/answers.ts";
 import { type RollbackSettings, waitOrRollBack } from "../rollout/rollback.ts";
-import { identityOf, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
+import { identityOf, type KubeObject } from "../runtime/objects.ts";
 import { unknown } from "../runtime/registration.ts";
 import { openCluster, type Session } from "../session/session.ts";
 import { type CheckedStack, findWorkloads } from "./check-stack.ts";
 import { diagnoseDuring } from "./pulumi-diagnosis.ts";
-import { pulumiWriter } from "./pulumi-writer.ts";
+import { pulumiWriter, resumeAutoscaled } from "./pulumi-writer.ts";
 import { closeConnections, keepConnections } from "../rollout/old-connections.ts";
 import { deletedOf } from "../inventory/removals.ts";
+import { Interrupted } from "../../system/errors.ts";
+import { skipsAwait } from "./annotate-run.ts";
 
 /** Prints what a preview of Pulumi's does not show: fields from kubectl, and data that are deleted with their objects. */
 export async function reportChecks({ log }: Session, { cluster }: CheckedStack): Promise<void> {
@@ -32,6 +34,8 @@ export async function reportChecks({ log }: Session, { cluster }: CheckedStack):
 export interface PulumiResult {
   /** Undefined if it has succeeded. */
   readonly failure: string | undefined;
+  /** Whether the failure may be Ctrl-C: the engine ends its program in the same way. @default false */
+  readonly mayBeCancelled?: boolean;
   /** The cluster, if the run has created or repaired it. @default that of the checks */
   readonly access?: KubectlTarget | undefined;
 }
@@ -45,12 +49,12 @@ export interface PulumiResult {
 export async function supervise(
   session: Session,
   checked: CheckedStack,
-  write: () => Promise<PulumiResult>,
+  write: (stuck?: AbortSignal) => Promise<PulumiResult>,
 ): Promise<void> {
   const { cluster, objects } = checked;
   const { timeoutSeconds, log } = session;
   const { changes = [] } = cluster?.plan ?? {};
-  const awaited = (cluster === undefined ? objects : changes).map(({ object }) => identityOf(object));
+  const awaited = (cluster === undefined ? objects : changes.map(({ desired }) => desired)).map(({ object }) => object);
   if (cluster === undefined) {
     const { failure, access } = await write();
     const lines =
@@ -68,6 +72,7 @@ export async function supervise(
     });
   await deleteUnstarted(session, kubectl, cluster.earlier, plan);
   await keepConnections(kubectl, changes, deletedOf(plan.removals));
+  await resumeAutoscaled(kubectl, changes);
   await stopReplaced(plan.replaced ?? [], { kubectl, timeoutSeconds, log });
   const before = await readGoodStates(kubectl, changes.flatMap(({ live }) => live ?? []).filter(rollsBack));
   const answers = await AnswerWatch.start({ ...session, kubectl }, changes);
@@ -77,14 +82,15 @@ export async function supervise(
     const jobs = await kubectl.get((await read()).filter(({ kind }) => kind === "Job").map(identityOf));
     await replaceAll(kubectl, jobs, { transfer: withUnmanagedLabels, isLeft: managesGeneratedLabels });
   }
-  const { result, lines: causes } = await diagnoseDuring(write, read, { ...session, kubectl });
+  const { result, lines: causes, failed } = await diagnoseDuring(write, read, { ...session, kubectl });
+  if (result.mayBeCancelled === true && failed.length === 0) throw new Interrupted();
   // Pulumi's provider neither shows nor removes the fields that kubectl added.
   for (const { object, kubectlFields } of changes)
     if (result.failure === undefined && kubectlFields?.areRemoved === true) {
       const transfer = (live: KubeObject) => withoutKubectlFields(live, object);
       await replaceAll(kubectl, await kubectl.get([identityOf(object)]), { transfer, isLeft: () => true });
     }
-  const broken = await checkWorkloads(session, kubectl, awaited, result.failure, { before, answers });
+  const broken = await checkWorkloads(session, kubectl, awaited, result.failure, { before, answers, givenUp: failed });
   refuseFailure([result.failure, ...causes.filter((line) => broken?.includes(line) !== true), broken]);
   await closeConnections(
     changes.map(({ object }) => object),
@@ -106,14 +112,17 @@ function refuseFailure(lines: readonly (string | undefined)[]): void {
  * @returns what has failed; undefined if all are ready
  */
 async function checkWorkloads(
-  { timeoutSeconds, services, offNodes, log }: Session,
+  { timeoutSeconds, services, offNodes, lacksTimeoutOption, log }: Session,
   kubectl: Kubectl,
-  objects: readonly ObjectIdentity[],
+  desired: readonly KubeObject[],
   failure: string | undefined,
-  earlier: Pick<RollbackSettings, "before" | "answers">,
+  earlier: Pick<RollbackSettings, "before" | "answers" | "givenUp">,
 ): Promise<string | undefined> {
+  const objects = desired.map(identityOf);
+  // A live workload may have this annotation only because it was down before the run.
+  const skipped = new LiveObjects(desired.filter(skipsAwait));
   const isAwaited = (workload: KubeObject) =>
-    rollsBack(workload) || (failure === undefined && annotationsOf(workload)["pulumi.com/skipAwait"] !== "true");
+    rollsBack(workload) || (failure === undefined && skipped.find(identityOf(workload)) === undefined);
   try {
     const workloads = await kubectl.get(objects.filter(({ kind }) => servingKinds.has(kind)));
     const writer = pulumiWriter(kubectl);
@@ -123,6 +132,7 @@ async function checkWorkloads(
       timeoutSeconds,
       services,
       offNodes,
+      lacksTimeoutOption,
       writer,
       others: objects,
       ...earlier,

@@ -31,6 +31,8 @@ export interface WaitSettings extends WatchSettings {
   readonly timeoutSeconds: number;
   /** Whether the user has set the timeout. Otherwise it starts again while a migration runs. @default false */
   readonly hasTimeout?: boolean | undefined;
+  /** Whether the command has no `--timeout`, as is the case for Pulumi's own. @default false */
+  readonly lacksTimeoutOption?: boolean | undefined;
   /** Gets the diagnoses of all unready workloads, every few seconds. @default each new cause is logged */
   readonly onDiagnoses?: ((state: Pick<RolloutState, "diagnoses" | "news">) => void) | undefined;
   /** Throws if this run no longer holds the stack's lease. */
@@ -39,6 +41,8 @@ export interface WaitSettings extends WatchSettings {
   readonly jobs?: OneOffJobs;
   /** Objects that are not waited for, but whose progress is shown if they have started. @default none */
   readonly others?: readonly ObjectIdentity[];
+  /** Workloads that Pulumi has waited for in vain. They have failed, unless they have changed since. @default none */
+  readonly givenUp?: readonly KubeObject[];
   /** @default a ready pod need not answer */
   readonly answers?: AnswerWatch | undefined;
   /** @default the pods of all nodes are waited for */
@@ -132,7 +136,9 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
     output = text;
     const now = performance.now();
     const awaited = pending.map(({ object }) => object);
-    const failed = pending.filter(({ object }) => readinessOf(object, context).failed === true);
+    const failed = pending.filter(
+      ({ object }) => readinessOf(object, context).failed === true || isGivenUp(object, settings),
+    );
     let isOver = now - timedFrom > timeoutSeconds * 1000;
     if (now - podsSeen > podLookSeconds * 1000 || failed.length > 0 || isOver) {
       podsSeen = now;
@@ -168,6 +174,9 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
     await pause(now - started < 10_000 || erring.length > 0 ? 1000 : 2000);
   }
 }
+
+const isGivenUp = ({ metadata }: KubeObject, { givenUp = [] }: WaitSettings): boolean =>
+  givenUp.some((other) => ["uid", "generation"].every((field) => other.metadata[field] === metadata[field]));
 
 /** A container that crashes is ready again after each restart. Records the time for workloads that are ready for the first time. */
 async function restartedAmong(
@@ -237,7 +246,7 @@ async function notReady(
   pending: readonly Pending[],
   stuck: readonly Pending[],
   diagnoses: readonly Diagnosis[],
-  { kubectl, timeoutSeconds, services = new Map(), failsFast = false }: WaitSettings,
+  { kubectl, timeoutSeconds, services = new Map(), failsFast = false, lacksTimeoutOption = false }: WaitSettings,
 ): Promise<NotReadyError> {
   const failed = stuck.length > 0 ? stuck : pending;
   const evidence = new Evidence(kubectl);
@@ -256,7 +265,7 @@ async function notReady(
   const jobs = stuck.map(({ object }) => subjectOf(object, services)).filter(({ key }) => key?.startsWith("jobs."));
   const lines = [
     stuck.length === 0
-      ? `not ready after ${timeoutSeconds} s; fix the cause, or increase --timeout, and run up again:`
+      ? `not ready after ${timeoutSeconds} s; fix the cause${lacksTimeoutOption ? "" : ", or increase --timeout,"} and run up again:`
       : `${list(names)} ${names.length === jobs.length ? "failed" : `${names.length === 1 ? "does" : "do"} not become ready`}${failsFast ? "" : "; fix the cause and run up again"}:`,
     ...diagnoses.flatMap(({ lines }) => lines),
     ...(await Promise.all(others)),

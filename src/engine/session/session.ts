@@ -81,6 +81,8 @@ export interface Session {
   readonly awaitMigrations?: ((kubectl: Kubectl) => Promise<readonly KubeObject[]>) | undefined;
   /** Whether the user has set the timeout, which then also counts while a migration runs. @default false */
   readonly hasTimeout?: boolean | undefined;
+  /** Whether the command has no `--timeout`, as is the case for Pulumi's own. @default false */
+  readonly lacksTimeoutOption?: boolean | undefined;
   /** `--allow-empty-volumes`. @default false */
   readonly allowsEmpty?: boolean | undefined;
   /** Cluster reads cached by `lookAhead`. @default an `up` reads everything */

@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { Config } from "../../config/parse.ts";
-import type { Rollout } from "../../engine/engine.ts";
+import type { Engine, Rollout } from "../../engine/engine.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { pageImage } from "../../plan/catalog/index.ts";
@@ -54,7 +54,7 @@ interface Started {
  * Runs a deployment, and records it as a release if it changes the stack. A release that cannot be stored is only a warning: the
  * deployment matters more than its record.
  */
-export async function recordRelease<Result>(
+export async function recordRelease<Result extends Awaited<ReturnType<Engine["up"]>>>(
   run: Run,
   deploy: (onRollout: (rollout: Rollout) => Promise<void>) => Promise<Result>,
 ): Promise<Result> {
@@ -67,7 +67,9 @@ export async function recordRelease<Result>(
     started && (await finishRelease(started, result, run.log).catch(warn));
   try {
     const deployed = await deploy(async (rollout) => void (started = await startRelease(run, rollout).catch(warn)));
-    const line = await finish(run.options.targets === undefined ? "deployed" : "partial");
+    const line = await finish(
+      run.options.targets === undefined && deployed.isPartial !== true ? "deployed" : "partial",
+    );
     if (line !== undefined) run.log(line);
     return deployed;
   } catch (error) {

@@ -1,0 +1,60 @@
+import { present } from "../../plan/util/index.ts";
+import { reappliedAnnotation, type RunAnnotations } from "../../program/run-annotations.ts";
+import { managersOf } from "../inventory/adopt.ts";
+import { annotationsOf, servingKinds } from "../kubernetes/live-fields.ts";
+import { readinessOf } from "../kubernetes/readiness.ts";
+import type { ObjectChange } from "../planner/changes.ts";
+import type { KubeObject } from "../runtime/objects.ts";
+import { rollbackManager } from "./pulumi-writer.ts";
+import { unknown } from "../runtime/registration.ts";
+
+export const skipAwaitAnnotation = "pulumi.com/skipAwait";
+
+export const skipsAwait = (object: KubeObject): boolean => annotationsOf(object)[skipAwaitAnnotation] === "true";
+
+export const nameOf = ({ kind, metadata }: KubeObject): string => `${kind}/${metadata.name}`;
+
+/**
+ * The annotations with which Pulumi writes the objects that its state is wrong about, and does not wait for workloads that are already down.
+ * Otherwise objects keep the values that they have, which is no change.
+ *
+ * @param inventory the direct engine's, if `dev` has changed objects and the state is not refreshed
+ */
+export function annotationsFor(
+  changes: readonly ObjectChange[],
+  isUp: boolean,
+  inventory?: KubeObject,
+): RunAnnotations {
+  const needed = new Set(changes.flatMap(({ action, desired }) => (action === "same" ? [] : desired.dependencies)));
+  // The provider would wait for ten minutes, and fail. Whether such a workload fails the run is decided afterwards.
+  const isSkipped = ({ live, desired }: ObjectChange) =>
+    live !== undefined &&
+    servingKinds.has(live.kind) &&
+    (isUp ? !readinessOf(live).ready && !needed.has(desired.urn) : skipsAwait(live));
+  const entries = [...Map.groupBy(changes, ({ object }) => nameOf(object))].map(([name, namesakes]) => {
+    const annotations = present({
+      [reappliedAnnotation]: reappliedOf(namesakes, isUp, inventory),
+      [skipAwaitAnnotation]: namesakes.some(isSkipped) ? "true" : undefined,
+    });
+    return [name, annotations] as const;
+  });
+  return Object.fromEntries(entries.filter(([, annotations]) => Object.keys(annotations).length > 0));
+}
+
+/** Objects with one name in several namespaces share the latest value, as a program knows an object's namespace only later. */
+function reappliedOf(
+  namesakes: readonly ObjectChange[],
+  isUp: boolean,
+  inventory: KubeObject | undefined,
+): string | undefined {
+  const updated = namesakes.filter(({ action, object }) => action === "update" && object.kind !== "Job");
+  // The rollback of an earlier quorum has left only its field manager. A preview must not take an unknown image for a change.
+  const isRolledBack = ({ live, fields }: ObjectChange) =>
+    live !== undefined &&
+    (isUp || fields.some(({ to }) => to !== unknown)) &&
+    managersOf(live).some(({ manager, operation }) => manager === rollbackManager && operation === "Update");
+  const written = updated.length === 0 ? undefined : (inventory ?? updated.find(isRolledBack)?.live);
+  if (written !== undefined) return String(written.metadata["resourceVersion"]);
+  const values = namesakes.flatMap(({ live }) => (live && annotationsOf(live)[reappliedAnnotation]) ?? []);
+  return values.toSorted((a, b) => Number(b) - Number(a))[0];
+}
