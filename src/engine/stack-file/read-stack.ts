@@ -76,8 +76,7 @@ export function readStack(workspace: Workspace, options: StackOptions): PulumiCo
   }
   secrets.refuseMissing();
   // The Pulumi CLI's program cannot tell the secrets of such a stack, and its objects are checked with these values.
-  if (secrets.found.length > 0 && parseMap(source.text, source.file)["environment"] !== undefined)
-    Object.assign(values, secretsInPlace);
+  if (secrets.found.length > 0 && hasEnvironment(source)) Object.assign(values, secretsInPlace);
   const all = withRemovedVolumes(withEncrypted(values, encryptedPaths(raw)), source.emptyKeys);
   return {
     project: project.name,
@@ -86,6 +85,10 @@ export function readStack(workspace: Workspace, options: StackOptions): PulumiCo
     secretKeys,
   };
 }
+
+/** A deployment asks this dozens of times, so a file without the key is not parsed again. */
+const hasEnvironment = ({ text, file }: StackSource): boolean =>
+  /environment["']?\s*:/.test(text) && parseMap(text, file)["environment"] !== undefined;
 
 /** A stack's sections with the values that the CLI reports for a stack with environments, which include those of its own file. */
 export function withEnvironments(
