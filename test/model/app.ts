@@ -97,7 +97,11 @@ function serviceIn(objects: readonly KubeObject[], name: string, { images }: Pic
     image: container?.image === images[1] ? "2" : undefined,
     fault: CRASH ? "crash" : STATUS,
     port: unless(8080, container?.ports?.[0]?.containerPort),
-    calls: egress.flatMap((rule) => at(rule, "to.0.podSelector.matchLabels.app") ?? []).join() || undefined,
+    calls:
+      egress
+        .flatMap((rule) => at(rule, "to.0.podSelector.matchLabels.app") ?? [])
+        .filter((peer) => peer !== name)
+        .join() || undefined,
     file: file && (mapOf(find(objects, "ConfigMap", `${name}-config`)?.["data"])[file] as string),
     mount,
     size: mount && size && unless(1, parseInt(size)),

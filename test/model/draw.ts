@@ -47,8 +47,15 @@ const interruption = weighted([7, ""], [2, joined(" !", anyOf("rollout", ...Obje
 const rollback = weighted([2, "rollback"], [1, anyOf("rollback 1", "rollback 2", "rollback 3")]);
 const secret = anyOf("secret second", "secret third", `secret ${mistyped}`);
 
-/** A step that deploys a new commit. */
-export const release: Text = joined("up ", changes, fault, interruption);
+const release = joined("up ", changes, fault, interruption);
+
+/** Two releases with different values of one key, which independent draws rarely give. */
+const twoValues = fc
+  .tuple(service, fc.constantFrom(["mount", "/storage", "/uploads"], ["file", "a", "b"], ["port", "3000", "3001"]))
+  .map(([name, [key, ...values]]) => values.map((value) => `up ${name}.${key}=${value}`).join("; "));
+
+/** How a sequence begins. */
+export const opening: Text = weighted([3, release], [1, joined(twoValues, fault, interruption)]);
 
 export const step: Text = weighted(
   [7, release],
@@ -63,6 +70,6 @@ export const step: Text = weighted(
 
 /** Sequences for a real cluster, where shrinking would take too long. */
 export function drawSequences(count: number, seed: number): string[] {
-  const sequence = fc.tuple(release, fc.array(step, { minLength: 2, maxLength: 3 }), fc.constant("recover"));
+  const sequence = fc.tuple(opening, fc.array(step, { minLength: 2, maxLength: 3 }), fc.constant("recover"));
   return fc.sample(sequence, { numRuns: count, seed, unbiased: true }).map((steps) => steps.flat().join("; "));
 }

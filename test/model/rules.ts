@@ -109,7 +109,7 @@ function isException(
     /(secret-hash|restartedAt)$/.test(path) ||
     // A claim that was added later stays mounted, which decides how pods are replaced.
     (hasNewClaim &&
-      (/\.(strategy|minReadySeconds|initialDelaySeconds)\b/.test(path) ||
+      (/\.(strategy|minReadySeconds|initialDelaySeconds|fsGroupChangePolicy)\b/.test(path) ||
         (path.endsWith("volume-data") && expected === undefined))) ||
     // A database, a service with `rollback: false`, or one that was added with a claim, with its connections.
     isNamed(owner) ||
