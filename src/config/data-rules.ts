@@ -2,7 +2,7 @@ import { mapOf, mapValues } from "../plan/util/index.ts";
 import { consentKey, type DataRules } from "../plan/workloads/index.ts";
 import type { EmptyKeys } from "./empty-keys.ts";
 import { parseValue } from "./parse.ts";
-import { isRollback } from "./rollback-run.ts";
+import { isRollback, keepsJobs } from "./rollback-run.ts";
 import { defaultsOfValues } from "./schema/editions.ts";
 
 type Values = Readonly<Record<string, string>>;
@@ -19,9 +19,11 @@ export function withRemovedVolumes(values: Values, emptyKeys: EmptyKeys | undefi
 export function dataRulesOf(values: Values): DataRules {
   const { refusesLostClaims } = defaultsOfValues(values);
   const { generatedSecrets } = mapOf(parseValue(values["quorum:security"] ?? "{}"));
+  const guarded = refusesLostClaims ? ["*/*"] : (values[removedKey]?.split(" ") ?? []);
   return {
     generatedSecrets: Object.keys(mapOf(generatedSecrets)),
-    guardedVolumes: refusesLostClaims ? ["*/*"] : (values[removedKey]?.split(" ") ?? []),
+    // The command `rollback` unmounts the claims that later releases have added, and keeps them.
+    guardedVolumes: isRollback(values) && !keepsJobs(values) ? [] : guarded,
     consent: mapValues(mapOf(parseValue(values[consentKey] ?? "{}")), String),
     isRollback: isRollback(values),
   };

@@ -27,7 +27,7 @@ function nodeClaims({ services, jobs }: Workloads): NodeClaim[] {
 }
 
 /** `database`: two of its servers would corrupt the files. `app`: it may keep a database such as SQLite among them. */
-function dataKindOf({ image }: Service, known: KnownImages): "database" | "app" | undefined {
+export function dataKindOf({ image }: Pick<Service, "image">, known: KnownImages): "database" | "app" | undefined {
   const { data, web = false } = knownImage(image, known) ?? {};
   if (databaseOf(image) !== undefined) return "database";
   return data === undefined ? undefined : web ? "app" : "database";

@@ -81,7 +81,7 @@ export interface PulumiStack {
  * @param same objects that are known to be unchanged. @default every object is compared with the cluster
  * @param allowsEmpty whether a workload may start without the data that it has now
  * @param pulumi @default the direct engine writes the objects
- * @param keepsUserObjects whether the objects of the user's own code are neither written nor deleted
+ * @param isRollback whether the objects of the user's own code are neither written nor deleted, and no claim is deleted
  * @throws with the objects that the API server rejects, or the changes of volumes that are refused
  */
 export async function planChanges(
@@ -93,9 +93,9 @@ export async function planChanges(
   allowsEmpty = false,
   rules?: DataRules,
   pulumi?: PulumiStack,
-  keepsUserObjects = false,
+  isRollback = false,
 ): Promise<ChangePlan> {
-  const program = keepsUserObjects ? declared.map(withoutUserObjects) : declared;
+  const program = isRollback ? declared.map(withoutUserObjects) : declared;
   const inProgram = program.flatMap((wave) => wave.objects);
   const inventoryAt = inventoryIdentity(home.name);
   const found = await kubectl.get([
@@ -129,7 +129,8 @@ export async function planChanges(
     .map((desired) => candidateOf(desired, live.find(identityOf(desired.object))));
   const isGone = (candidate: Candidate) => candidate.live === undefined && finished.has(candidate.desired.key);
   const candidates = all.filter((candidate) => !isGone(candidate));
-  const untouched = keepsUserObjects ? userEntries(known, declared) : [];
+  const claims = known.filter(({ kind }) => kind === "PersistentVolumeClaim");
+  const untouched = isRollback ? unionOf(userEntries(known, declared), withoutThose(claims, entriesOf(program))) : [];
   const remaining = withoutThose(known.filter(isServing), [...entriesOf(program), ...untouched]);
   const existing = [...found, ...(remaining.length === 0 ? [] : await kubectl.get(remaining))];
   const before = existing.filter((item) => !leaving.includes(item) && isOurs(item.metadata.labels, home));

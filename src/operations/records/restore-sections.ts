@@ -1,24 +1,17 @@
 import { pageImage } from "../../plan/catalog/index.ts";
 import { mapOf, mapValues, present } from "../../plan/util/index.ts";
 import { withSecretsOf } from "./release-secrets.ts";
-import { appSections, type Release, type Sections } from "./release.ts";
+import { appSections, type Sections } from "./release.ts";
+import { keepData, type LaterRelease } from "./keep-data.ts";
 
 /**
- * The sections of a stack file with the app of an earlier release. Claims stay as they are, as a rollback must neither delete nor
- * shrink a volume. So do services and jobs that were added with one, unless their release failed: they may be why.
+ * The sections of a stack file with the app of an earlier release, except for what `keepData` takes from later ones.
  *
  * @param running the last deployed release and those after it, the latest first
  */
-export function restoreSections(
-  file: Sections,
-  release: Sections,
-  running: readonly Pick<Release, "config" | "result">[],
-): Sections {
-  const withData = (section: string) =>
-    running.reduceRight(
-      (all, { config, result }) => keepClaims(all, mapOf(config[section]), result === "deployed"),
-      mapOf(release[section]),
-    );
+export function restoreSections(file: Sections, release: Sections, running: readonly LaterRelease[]): Sections {
+  const withData = (section: string): Sections =>
+    running.reduceRight((all, later) => keepData(all, later, section), mapOf(release[section]));
   const app = Object.fromEntries(
     appSections.map((key) => [key, key === "quorum:patches" ? release[key] : withData(key)]),
   );
@@ -53,26 +46,4 @@ export function withDigests(sections: Sections, digests: Readonly<Record<string,
     present({ ...mapOf(build), digest: digests[name] ?? mapOf(build)["digest"] }),
   );
   return { ...sections, "quorum:images": { ...images, builds: pinned } };
-}
-
-type Volumes = readonly (readonly [name: string, volume: unknown])[];
-
-const volumesOf = (workload: unknown): Volumes => Object.entries(mapOf(mapOf(workload)["volumes"]));
-const claimsOf = (workload: unknown): Volumes =>
-  volumesOf(workload).filter(([, volume]) => mapOf(volume)["storageGiB"] !== undefined);
-
-function keepClaims(earlier: Sections, later: Sections, keepsAdded: boolean): Sections {
-  const withClaims = Object.entries(later).filter(
-    ([name, workload]) => claimsOf(workload).length > 0 && (keepsAdded || Object.hasOwn(earlier, name)),
-  );
-  const kept = withClaims.map(([name, workload]): [string, unknown] => {
-    if (!Object.hasOwn(earlier, name)) return [name, workload];
-    const claims = claimsOf(workload);
-    const paths = claims.map(([, volume]) => mapOf(volume)["mountPath"]);
-    const others = volumesOf(earlier[name]).filter(([, volume]) => !paths.includes(mapOf(volume)["mountPath"]));
-    // Kept in their order, which is that of the pod's volumes.
-    const names = volumesOf(earlier[name]).filter(([key]) => [...others, ...claims].some(([other]) => other === key));
-    return [name, { ...mapOf(earlier[name]), volumes: Object.fromEntries([...names, ...claims]) }];
-  });
-  return { ...earlier, ...Object.fromEntries(kept) };
 }

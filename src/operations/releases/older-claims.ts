@@ -3,6 +3,7 @@ import { parseImage } from "../../plan/images/index.ts";
 import { mapOf } from "../../plan/util/index.ts";
 import { ExitError } from "../../system/errors.ts";
 import type { Release, Sections } from "../records/release.ts";
+import { hasCurrentData, type LaterRelease, servicesIn, writtenClaims } from "../records/keep-data.ts";
 
 interface Claim {
   readonly name: string;
@@ -12,16 +13,11 @@ interface Claim {
 }
 
 function claimsOf(sections: Sections): Claim[] {
-  return Object.entries(mapOf(sections["quorum:services"])).flatMap(([service, settings]) => {
-    const { image, kind, volumes } = mapOf(settings);
+  const services = servicesIn(sections);
+  return writtenClaims(services).map(({ name, service }) => {
+    const { image } = mapOf(services[service]);
     const program = typeof image === "string" ? (parseImage(image)?.repository ?? image).split("/").at(-1) : undefined;
-    return Object.entries(mapOf(volumes)).flatMap(([volume, item]) => {
-      const usual = kind === "StatefulSet" ? `${volume}-${service}-0` : `${service}-${volume}`;
-      const { storageGiB, claimName } = mapOf(item);
-      return storageGiB === undefined
-        ? []
-        : { name: typeof claimName === "string" ? claimName : usual, service, program };
-    });
+    return { name, service, program };
   });
 }
 
@@ -35,10 +31,10 @@ const without = (claims: readonly Claim[], others: readonly Claim[]): Claim[] =>
  * @param running the last deployed release and those after it
  * @throws ExitError if the rollback would give a service such a claim again
  */
-export function refuseOlderClaims(target: Release, restored: Sections, running: readonly Release[]): void {
+export function refuseOlderClaims(target: Release, restored: Sections, running: readonly LaterRelease[]): void {
   for (const release of running) {
     const current = claimsOf(release.config);
-    const added = without(current, claimsOf(target.config));
+    const added = without(current, claimsOf(target.config)).filter(({ service }) => hasCurrentData(release, service));
     for (const old of without(claimsOf(restored), current)) {
       const isRenamed = !Object.hasOwn(mapOf(release.config["quorum:services"]), old.service);
       const successor = added.find(

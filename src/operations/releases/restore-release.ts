@@ -21,6 +21,8 @@ import type { Run } from "../stack/run.ts";
 import { stackImages } from "../supply-chain/stack-images.ts";
 import { lacksImage } from "../images/cluster-images.ts";
 import { reachCluster } from "../stack/reach-cluster.ts";
+import { withUnstarted } from "./unstarted-services.ts";
+import { exceptionLines } from "./exception-lines.ts";
 
 /** Chooses the release, checks that it can be restored, and says what changes. */
 export async function restoreRelease(run: Run, number: number | undefined): Promise<Run> {
@@ -34,7 +36,10 @@ export async function restoreRelease(run: Run, number: number | undefined): Prom
     latest?.result === "deployed" ? await findUnrecordedImages(kubectl, imageLocation(config), stack.name, latest) : [];
   const target = chooseRelease(releases, { stack: stack.name, number, hasUnrecorded: unrecorded.length > 0 });
   // Each release after the last deployed one may have applied a part of its objects.
-  const running = releases.slice(0, releases.findIndex(({ result }) => result === "deployed") + 1);
+  const running = await withUnstarted(
+    { config, kubectl },
+    releases.slice(0, releases.findIndex(({ result }) => result === "deployed") + 1),
+  );
   const deployed = running.at(-1) ?? target;
   const isOlder = await isOlderThan(deployed);
   const current = (sections: Sections) => (isOlder ? withOtherSections(sections, deployed.config) : sections);
@@ -68,6 +73,7 @@ export async function restoreRelease(run: Run, number: number | undefined): Prom
     schedule === undefined ? name : [],
   );
   log(`secret values and data stay as they are${jobs.length === 0 ? "" : `; ${list(jobs)} will not run`}`);
+  for (const line of exceptionLines(target, restores.config, running)) log(line);
   const lost = unrestorableKeys(target, stack.sections());
   if (lost.length > 0)
     log(`warning: release ${target.number} does not have the values of ${list(lost)}, so they are as in this checkout`);

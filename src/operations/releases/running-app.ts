@@ -27,6 +27,8 @@ import { digestsOf, type Release, releaseName, type Sections } from "../records/
 import { validateRestored } from "./restore-release.ts";
 import { restoreSections, withDigests } from "../records/restore-sections.ts";
 import { digestsIn, imageLocation } from "../records/running-release.ts";
+import type { LaterRelease } from "../records/keep-data.ts";
+import { withUnstarted } from "./unstarted-services.ts";
 
 /** A run that deploys the app as the cluster has it. */
 export interface RunningApp {
@@ -40,7 +42,7 @@ export interface Live {
   readonly kubectl: Kubectl;
   readonly workloads: readonly KubeObject[];
   /** The latest first. */
-  readonly releases: readonly Release[];
+  readonly releases: readonly (Release & LaterRelease)[];
   readonly digests: ReturnType<typeof digestsIn>;
 }
 
@@ -93,7 +95,9 @@ export async function readRunningApp(run: Run): Promise<RunningApp> {
 export async function readLive({ stack }: Run): Promise<Live> {
   const { config, kubectl } = await openStackCluster(stack);
   const [releases, labelled] = await Promise.all([
-    readWholeReleases(kubectl, { stack: stack.name, owner: config.owner }),
+    readWholeReleases(kubectl, { stack: stack.name, owner: config.owner }).then((all) =>
+      withUnstarted({ config, kubectl }, all),
+    ),
     kubectl.listByLabel(workloadKinds, `${stackLabel}=${stack.name}`),
   ]);
   const workloads = labelled.filter(({ metadata }) => isOurs(metadata.labels, plainHome(stack.name, config.owner)));
@@ -124,7 +128,7 @@ async function fromReleases(run: Run, releases: readonly Release[], live: Live):
 }
 
 /** @param later the releases after this one, whose volumes stay */
-function withRelease(run: Run, release: Release, later: readonly Release[], live: Live): Run {
+function withRelease(run: Run, release: Release, later: readonly LaterRelease[], live: Live): Run {
   const digests = runningOr(digestsOf(release), live);
   const restore = (sections: Sections) => restoreSections(sections, wholeConfig(release), later);
   const restored = rewritten(run, (sections) => withoutNewBuilds(withDigests(restore(sections), digests)));

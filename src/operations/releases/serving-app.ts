@@ -13,6 +13,7 @@ import { usedClaims } from "../../plan/workloads/index.ts";
 import { list, valueAt } from "../../plan/util/index.ts";
 import { appChanges, otherChanges } from "./release-changes.ts";
 import { withoutSecrets } from "../records/release-secrets.ts";
+import { exceptionLines } from "./exception-lines.ts";
 
 /**
  * The run with the last deployed release, for a deployment that changes only secrets. Later releases are never continued, as they may be
@@ -66,6 +67,7 @@ export async function readServingApp(run: Run): Promise<Run> {
   if (changed.length > 0) log(`warning: this also returns the pods of ${list(changed)} to that release`);
   const sections = stack.sections();
   const content = { config: restore(withoutSecrets(sections), release.config), app: appContent(restore(sections)) };
+  for (const line of exceptionLines(release, content.config, later)) log(line);
   return { ...kept, restores: { ...release, ...content } };
 }
 

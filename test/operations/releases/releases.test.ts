@@ -170,7 +170,7 @@ describe("the configuration of a rollback", () => {
     });
   });
 
-  test("neither shrinks nor deletes a volume", () => {
+  test("keeps the size of a claim and an added service with one, but not an added mount", () => {
     const earlier = services({ db: { image: "a", volumes: data(1) }, web: {} });
     const later = services({
       db: { image: "b", volumes: data(5) },
@@ -179,9 +179,20 @@ describe("the configuration of a rollback", () => {
     });
     expect(restoreSections({}, earlier, [release(2, { config: later })])["quorum:services"]).toEqual({
       db: { image: "a", volumes: data(5) },
-      web: { volumes: data(1) },
+      web: {},
       queue: { volumes: data(2) },
     });
+  });
+
+  const at = (mountPath: string, more: object = {}) => ({ mountPath, storageGiB: 1, ...more });
+  test.each([
+    ["a renamed volume", { web: { volumes: { files: at("/b", { claimName: "web-data" }) } } }],
+    ["a renamed service", { site: { volumes: { data: at("/a", { claimName: "web-data" }) } } }],
+    ["a claim that has made room for another", { web: { volumes: { data: at("/b"), other: at("/a") } } }],
+  ])("undoes %s", (_, later) => {
+    const earlier = services({ web: { volumes: { data: at("/a") } } });
+    const restored = restoreSections({}, earlier, [release(2, { config: services(later) })]);
+    expect(restored["quorum:services"]).toEqual(earlier["quorum:services"]);
   });
 
   test("pins every build, also one that the file no longer has", () => {
