@@ -1,5 +1,6 @@
 import type { Kubectl } from "./kubernetes/kubectl.ts";
 import type { Session } from "./session/session.ts";
+import type { RolloutRecord } from "./rollout/release-history.ts";
 
 /** Stack outputs that are safe to show to users. */
 export type Outputs = Readonly<Record<string, unknown>>;
@@ -35,13 +36,15 @@ export type RemovalGuard = (kubectl: Kubectl | undefined) => Promise<void>;
 
 /** What an `up` deploys. */
 export interface Rollout {
-  /** References of the images that the stack builds. */
-  readonly images: readonly string[];
+  /** References of the images that the stack builds; undefined until Pulumi has built them. */
+  readonly images: readonly string[] | undefined;
   /** The label `app` of each object that changes. */
   readonly changed: readonly string[];
+  /** It stays up to date until the run has ended. Undefined if the engine has compared no workload. */
+  readonly record?: RolloutRecord | undefined;
 }
 
-export interface UpOptions extends Pick<Session, "applied" | "ready" | "onRollout"> {
+export interface UpOptions extends Pick<Session, "applied" | "ready" | "onRollout" | "history"> {
   /** Copies the workloads' images to their registry. An engine that finds nothing to change need not call it. */
   readonly mirrorImages: () => Promise<void>;
   /** Called after the engine's checks, before it changes a host; not with targets, which change no host. */

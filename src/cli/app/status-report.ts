@@ -5,12 +5,15 @@ import type { CurrentUsage } from "./current-usage.ts";
 import type { ServiceMetrics } from "./service-metrics.ts";
 import { releaseLine, type ReleaseSummary } from "../../operations/releases/latest-release.ts";
 import { paint } from "../../system/terminal.ts";
+import { type Serving, servingLine } from "../../operations/records/release.ts";
 
 /** What `status` shows; with --json, its output. */
 export interface StatusReport {
   readonly stack: string;
   /** The latest one; undefined if none is recorded. */
   readonly release?: ReleaseSummary | undefined;
+  /** Undefined if the app may have the objects of several releases. */
+  readonly serving?: Serving | undefined;
   readonly workloads: readonly WorkloadStatus[];
   /** Warnings about the stack's settings and its nodes, which need not be a problem of a workload. */
   readonly warnings: readonly string[];
@@ -24,7 +27,7 @@ export interface StatusReport {
 
 /** @param columns lines are wrapped to this width. @default that of the terminal; none in a pipe */
 export function statusLines(
-  { stack, release, workloads, warnings, watched = [], metrics, current }: StatusReport,
+  { stack, release, serving, workloads, warnings, watched = [], metrics, current }: StatusReport,
   columns: number = process.stdout.isTTY ? process.stdout.columns : Infinity,
 ): string[] {
   if (workloads.length === 0) return [`stack ${stack} has no services or jobs`];
@@ -50,10 +53,18 @@ export function statusLines(
     ],
   ];
   return [
-    ...(release === undefined ? [] : [releaseLine(release, Date.now())]),
+    ...(release === undefined ? [] : releaseLines(release, serving).flatMap((line) => wrap(line, columns))),
     ...rows,
     ...paragraphs.flatMap((lines) => (lines.length === 0 ? [] : ["", ...lines.flatMap((line) => wrap(line, columns))])),
   ];
+}
+
+function releaseLines(release: ReleaseSummary, serving: Serving | undefined): string[] {
+  const latest = releaseLine(release, Date.now());
+  if (serving !== undefined) return [latest, servingLine(serving)];
+  if (release.number === 1) return [latest];
+  const unless = release.result === "unfinished" ? "unless it is still running, " : "";
+  return [latest, `the app may be a mix of releases; ${unless}complete it with up, or undo it with rollback`];
 }
 
 function cellsOf({ name, ready, desired, restarts, ageSeconds, state }: WorkloadStatus): string[] {

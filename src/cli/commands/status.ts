@@ -7,11 +7,12 @@ import { selectMembers } from "../../operations/pods/live-app.ts";
 import { type StatusReport, statusLines } from "../app/status-report.ts";
 import { type Options, readWords } from "../options/options.ts";
 import { printLine } from "../../system/output.ts";
-import { readLatestRelease, summaryOf } from "../../operations/releases/latest-release.ts";
+import { readLatestRelease, servingOf, summaryOf } from "../../operations/releases/latest-release.ts";
 import { openRunningStack } from "../running/open-running.ts";
 import type { OutlinedMember } from "../../operations/records/outline.ts";
 import type { PrometheusEndpoint } from "../../program/cluster/prometheus-query.ts";
 import { shareReads } from "../../system/read-proxy.ts";
+import { findUnrecordedImages } from "../../operations/records/running-release.ts";
 
 /** Up to this number of services, a process in each pod costs little. */
 const fewServices = 5;
@@ -29,9 +30,17 @@ export async function status(argv: string[]): Promise<number> {
   const isNamed = words.length > 0;
   const checksAll = isNamed || options.watch === true || services.length <= fewServices;
   const [only] = words.length === 1 && members[0]?.kind === "service" ? members : [];
+  const readReleases = async (): Promise<Pick<StatusReport, "release" | "serving">> => {
+    const release = options.watch === true ? await readLatestRelease(kubectl, id) : latest;
+    if (release === undefined) return {};
+    const hasBuilds = release.result === "deployed" && Object.keys(release.images).length > 0;
+    const location = { ...outline, owner: id.owner };
+    const unrecorded = hasBuilds ? await findUnrecordedImages(kubectl, location, options.stack, release) : [];
+    return { release: summaryOf(release), serving: servingOf(release, unrecorded) };
+  };
   const read = async (): Promise<StatusReport> => {
-    const [release, { workloads, nodeWarnings }, metrics, watched, current] = await Promise.all([
-      options.watch === true ? readLatestRelease(kubectl, id) : latest,
+    const [releases, { workloads, nodeWarnings }, metrics, watched, current] = await Promise.all([
+      readReleases(),
       readStatus(members, { kubectl, outline, isNamed, checksAll, nodeSeconds: requestSeconds }),
       only && prometheus && metricsOf(kubectl, prometheus, only),
       only &&
@@ -41,7 +50,7 @@ export async function status(argv: string[]): Promise<number> {
     ]);
     return {
       stack: options.stack,
-      release: release && summaryOf(release),
+      ...releases,
       workloads,
       warnings: [...nodeWarnings, ...new Set(members.flatMap(({ warnings }) => warnings))],
       ...metrics,

@@ -40,7 +40,8 @@ export async function superviseCommand(argv: string[]): Promise<number> {
     const request = (await channel.messages.next()).value as SupervisorRequest | undefined;
     if (request === undefined) return 0;
     const stack = new RunningStack(request.config);
-    const run: Run = { options: { ...options, stack: stack.name }, stack, log: (log) => send({ log }) };
+    const program = () => deploy(withUnknowns(request.variables) as DeployOptions);
+    const run: Run = { options: { ...options, stack: stack.name }, stack, program, log: (log) => send({ log }) };
     await superviseRun(run, request, channel);
     return 0;
   } catch (error) {
@@ -101,7 +102,6 @@ async function superviseRun(run: Run, request: SupervisorRequest, { proceed, mes
     // Pulumi itself fails at a changed step of a host that is off.
     offNodes: config.controlPlane.mode === "kubeadm" ? offNodesOf(config.controlPlane, run.log) : undefined,
     config: isPartial ? asPartial(request.config) : request.config,
-    program: () => deploy(withUnknowns(request.variables) as DeployOptions),
     enforcePolicy: mode === "checks" ? nothing : (objects, log) => enforceUnderPulumi(run, objects, log),
   };
   if (mode !== "up") return checkProgram(session, program);

@@ -3,44 +3,36 @@ import { handOver, isPulumiManaged, replaceAll } from "../inventory/adopt.ts";
 import { count } from "../../plan/util/index.ts";
 import type { ChangePlan, ObjectChange } from "../planner/changes.ts";
 import { stopReplaced } from "../inventory/data-guards.ts";
-import type { WatchSettings } from "../diagnosis/rollout-watch.ts";
 import type { StackHome } from "../inventory/stack-home.ts";
 import { type InventoryEntry, inventoryObject, sameInventory, unionOf } from "../inventory/inventory.ts";
 import { keepClaims } from "../inventory/keep-claims.ts";
 import { type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
 import type { Lease } from "../inventory/lease.ts";
-import { type DesiredObject, describe, identityOf, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
+import { type DesiredObject, describe, type ObjectIdentity } from "../runtime/objects.ts";
 import { deleteFailed } from "../planner/failed-jobs.ts";
 import { OneOffJobs, rememberEnded } from "../planner/one-off.ts";
 import { readRefusals, refusalError } from "../kubernetes/rejections.ts";
-import { rollsBack, readGoodStates } from "../kubernetes/last-good.ts";
-import { waitOrRollBack } from "../rollout/rollback.ts";
 import { deletedOf, type Removal } from "../inventory/removals.ts";
 import { releaseReplicas } from "../inventory/scale.ts";
 import { timed } from "../../system/phases.ts";
 import type { Wave } from "../runtime/waves.ts";
 import { takeKubectlFields } from "../inventory/kubectl-fields.ts";
 import { reportTask, verboseOnly } from "../../system/progress.ts";
-import type { VisitorRequest } from "../diagnosis/visitor-requests.ts";
-import { AnswerWatch } from "../rollout/answers.ts";
 import { reportUnready, runsPods } from "../rollout/workload-tasks.ts";
-import type { OffNodes } from "../kubernetes/off-nodes.ts";
-import { directWriter } from "./direct-writer.ts";
 import { closeConnections, keepConnections } from "../rollout/old-connections.ts";
+import { RolloutGuard } from "../rollout/rollout-guard.ts";
 
-export interface ApplySettings extends WatchSettings {
+export interface ApplySettings {
+  readonly kubectl: Kubectl;
   readonly lease: Lease;
   readonly home: StackHome;
   readonly timeoutSeconds: number;
-  readonly hasTimeout?: boolean | undefined;
   /** Called when all objects are applied; it runs while the engine waits for them. @default none */
   readonly applied?: (() => Promise<void>) | undefined;
   /** Called after each wave, before the next is applied. @default none */
   readonly afterWave?: ((wave: Wave) => Promise<void>) | undefined;
   readonly log: (line: string) => void;
-  /** @default no pod is asked */
-  readonly visitors?: readonly VisitorRequest[] | undefined;
-  readonly offNodes?: OffNodes | undefined;
+  readonly guard: RolloutGuard;
 }
 
 /** An earlier `down` or another user may still be deleting objects that the program has again. */
@@ -65,7 +57,7 @@ export async function applyPlan(
   outputs: unknown,
   settings: ApplySettings,
 ): Promise<void> {
-  const { kubectl, lease, home, log } = settings;
+  const { kubectl, lease, home, guard, log } = settings;
   const unlisted = () =>
     unionOf(
       plan.remembered,
@@ -85,21 +77,16 @@ export async function applyPlan(
   for (const { failed } of plan.reruns ?? []) await deleteFailed(kubectl, failed, settings.timeoutSeconds);
   await takeOver(kubectl, plan.changes);
   await releaseReplicas(kubectl, plan.changes);
-  const goodStates = await readGoodStates(kubectl, rollbackStates(plan.changes));
   const changes = new Map(plan.changes.map((change) => [change.desired, change]));
   const assertLease = () => lease.assertHeld();
-  const writer = directWriter(kubectl, plan.changes, settings.timeoutSeconds);
   const jobs = new OneOffJobs(kubectl, home, plan.changes, during);
-  const others = plan.changes.map(({ object }) => identityOf(object));
-  const answers = await AnswerWatch.start(settings, plan.changes);
-  const waiting = { others, ...settings, answers, assertLease, jobs, before: goodStates, writer };
   const wait = (objects: readonly DesiredObject[]) => {
     const { ended } = jobs;
     const existing = objects.filter(({ key }) => !ended.has(key));
     return timed("ready", () =>
-      waitOrRollBack(
+      guard.wait(
         existing.map(({ object }) => object),
-        waiting,
+        { jobs },
       ),
     );
   };
@@ -168,11 +155,6 @@ export async function recordInventory(
 
 function isAutoscaler({ kind }: InventoryEntry): boolean {
   return kind === "HorizontalPodAutoscaler" || kind === "ScaledObject";
-}
-
-/** Present state of the workloads with automatic rollback. */
-function rollbackStates(changes: readonly ObjectChange[]): KubeObject[] {
-  return changes.flatMap(({ live, object }) => (live !== undefined && rollsBack(object) ? [live] : []));
 }
 
 /** Takes ownership of the fields of Pulumi's provider, and of kubectl's that are to be removed, before they are applied. */

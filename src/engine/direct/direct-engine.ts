@@ -21,7 +21,10 @@ export class DirectEngine implements Engine {
   async up({ mirrorImages, beforeHostSteps, expectsNoChange = false, ...hooks }: UpOptions): Promise<UpResult> {
     const session = this.#session;
     const { confirm, targets = [] } = session;
-    const seen = confirm !== undefined || targets.length > 0 || expectsNoChange ? await lookAhead(session) : {};
+    const seen =
+      confirm !== undefined || targets.length > 0 || expectsNoChange
+        ? await lookAhead({ ...session, history: hooks.history })
+        : {};
     if (targets.length === 0) await beforeHostSteps();
     if (seen.settled !== undefined) {
       await hooks.onRollout?.(rolloutOf(seen.settled.evaluation, []));

@@ -16,14 +16,13 @@ import { OneOffJobs, rememberEnded } from "../planner/one-off.ts";
 import { noteRead } from "./read-ahead.ts";
 import { countChanges, nothingToChange, changeLines, summarize } from "../planner/report.ts";
 import { claimOf, type Evaluation, evaluate, openCluster, type Session } from "../session/session.ts";
-import { waitOrRollBack } from "../rollout/rollback.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
-import { pendingOf } from "../rollout/wait.ts";
 import { paintChange } from "../../system/terminal.ts";
 import { pushImages } from "./push-images.ts";
 import { deletedOf } from "../inventory/removals.ts";
 import { directWriter } from "./direct-writer.ts";
 import { closeConnections } from "../rollout/old-connections.ts";
+import { guardSettings, RolloutGuard } from "../rollout/rollout-guard.ts";
 
 /** The result of deploying a stack. */
 export interface UpResult {
@@ -67,18 +66,30 @@ async function applyObjects(
   created: unknown,
   { kubectl, lease, home }: { readonly kubectl: Kubectl; readonly lease: Lease; readonly home: StackHome },
 ): Promise<Counts> {
-  const { log, timeoutSeconds, hasTimeout, services, offNodes, targets = [], confirm, recent, applied } = session;
+  const { log, timeoutSeconds, targets = [], confirm, recent, applied } = session;
   const earlier = (await session.awaitMigrations?.(kubectl)) ?? [];
   const counts =
     earlier.length === 0 && recent !== undefined && (await recent.isFresh(kubectl, inventoryIdentity(home.name)));
-  const plan = await planStack(session, counts ? recent : kubectl, home, evaluation.waves);
+  const [plan, history] = await Promise.all([
+    planStack(session, counts ? recent : kubectl, home, evaluation.waves),
+    session.history?.(),
+  ]);
   // The outputs describe the whole stack, and only the selected part matches the program.
   const outputs = targets.length > 0 && plan.inventory !== undefined ? plan.inventory.outputs : created;
   for (const line of changeLines(plan)) log(paintChange(line));
   if (confirm === undefined) warnOfLosses("up", userLosses(deletedOf(plan.removals)), log);
   else await confirm(await findLosses(kubectl, plan));
   const afterWave = await pushImages(session, kubectl, evaluation, plan);
-  await session.onRollout?.(rolloutOf(evaluation, plan.changes));
+  // The steps have run by now, and may be why a workload is down.
+  const hasChangedHosts = evaluation.steps.some(({ action }) => action !== "same");
+  const guard = await RolloutGuard.start(plan, {
+    ...guardSettings(session, evaluation.cluster),
+    kubectl,
+    history: history && hasChangedHosts && !history.restores ? { ...history, needsAll: true } : history,
+    writer: directWriter(kubectl, plan.changes, timeoutSeconds),
+    assertLease: () => lease.assertHeld(),
+  });
+  await session.onRollout?.({ ...rolloutOf(evaluation, plan.changes), record: guard });
   await deleteUnstarted(session, kubectl, earlier, plan);
   if (!isEmptyPlan(plan)) {
     await applyPlan(plan, plan.waves, outputs, {
@@ -86,42 +97,25 @@ async function applyObjects(
       lease,
       home,
       timeoutSeconds,
-      hasTimeout,
-      services,
-      offNodes,
-      visitors: session.visitors,
+      guard,
       afterWave,
       applied: applied && (() => applied(outputs)),
       log,
     });
+    await guard.finish();
     log(summarize(countChanges(plan)));
     return countChanges(plan);
   }
   const inventory = await settleInventory(kubectl, home, plan, outputs);
   const live = plan.changes.flatMap((change) => change.live ?? []);
-  const pending = pendingOf(live).map(({ object }) => object);
-  if (pending.length > 0) {
-    // An earlier run's change may only fail now; only the cluster still has the state from before that run.
-    const writer = directWriter(kubectl, plan.changes, timeoutSeconds);
-    const assertLease = () => lease.assertHeld();
-    const jobs = new OneOffJobs(kubectl, home, plan.changes, inventory);
-    const awaited = live.filter((object) => servingKinds.has(object.kind) || pending.includes(object));
-    await waitOrRollBack(awaited, {
-      kubectl,
-      log,
-      timeoutSeconds,
-      hasTimeout,
-      services,
-      offNodes,
-      assertLease,
-      jobs,
-      before: new Map(),
-      writer,
-    });
+  // An earlier run's change may only fail now.
+  if (live.some((object) => guard.awaits(object))) {
+    const awaited = live.filter((object) => servingKinds.has(object.kind) || guard.awaits(object));
+    await guard.wait(awaited, { jobs: new OneOffJobs(kubectl, home, plan.changes, inventory) });
   }
   await closeConnections(live, { kubectl, log, timeoutSeconds });
-  const hasCreated =
-    evaluation.images.some(({ built }) => built) || evaluation.steps.some(({ action }) => action !== "same");
+  await guard.finish();
+  const hasCreated = evaluation.images.some(({ built }) => built) || hasChangedHosts;
   log(hasCreated || targets.length > 0 ? summarize(countChanges(plan)) : nothingToChange(evaluation));
   return countChanges(plan);
 }

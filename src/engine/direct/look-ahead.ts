@@ -61,16 +61,19 @@ async function evaluateAhead(session: Session): Promise<Lookahead> {
   if (cluster === undefined) return { losses: [] };
   const recent = ahead ?? new CachingKubectl(await kubectlSettings(session, cluster));
   const home = await findHome(recent, claimOf(session), objects);
-  const [plan, copies] = await Promise.all([
+  const [plan, copies, history] = await Promise.all([
     planStack(session, recent, home, waves),
     findCopies(
       recent,
       objects.map(({ object }) => object),
     ),
+    session.history?.(),
   ]);
+  // The ready pods of an unfinished run may still answer only with errors.
+  const isFinished = copies.length === 0 && Object.keys(history?.unproven ?? {}).length === 0;
   const outputs = showOutput(evaluation.outputs) as UpResult["outputs"];
   const settled =
-    targets.length === 0 && copies.length === 0 && isSettled(evaluation, plan, unchangedInventory(home, plan, outputs))
+    targets.length === 0 && isFinished && isSettled(evaluation, plan, unchangedInventory(home, plan, outputs))
       ? { outputs, evaluation, summary: countChanges(plan) }
       : undefined;
   for (const line of kubectlFieldsLines(plan)) session.log(line);

@@ -199,11 +199,11 @@ function isLeavingAmong(found: readonly KubeObject[]): (object: KubeObject) => b
   return (object) => marked.includes(object) || namespaces.has(object.metadata.namespace ?? "");
 }
 
-interface Candidate extends DryRunObject {
+export interface Candidate extends DryRunObject {
   readonly desired: DesiredObject;
 }
 
-function candidateOf(desired: DesiredObject, live: KubeObject | undefined): Candidate {
+export function candidateOf(desired: DesiredObject, live: KubeObject | undefined): Candidate {
   if (live === undefined)
     return { desired, live, object: desired.object, dryRun: fillUnknowns(desired.object, live) as KubeObject };
   const kept = desired.ignoreChanges.reduce(

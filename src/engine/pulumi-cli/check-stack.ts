@@ -1,9 +1,5 @@
-import { readFileSync } from "node:fs";
 import { stackLabel } from "../../../components/platform/stack-labels.ts";
-import { offline } from "../../config/offline.ts";
-import { recordOf } from "../../config/record-file.ts";
 import { defaultsOfValues } from "../../config/schema/editions.ts";
-import { kubeconfigStep } from "../../plan/control-plane/steps/index.ts";
 import { reappliedAnnotation } from "../../program/run-annotations.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { liveEntry } from "../inventory/adopt.ts";
@@ -20,17 +16,10 @@ import type { ChangePlan } from "../planner/changes.ts";
 import { planStack } from "../planner/plan-stack.ts";
 import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
 import { planWaves } from "../runtime/waves.ts";
-import {
-  claimOf,
-  type Evaluation,
-  evaluateWith,
-  imageProvider,
-  objectsOf,
-  openCluster,
-  type Session,
-} from "../session/session.ts";
+import { claimOf, type Evaluation, openCluster, type Session } from "../session/session.ts";
 import { stateEntries } from "./state-objects.ts";
 import { skipAwaitAnnotation } from "./annotate-run.ts";
+import { evaluateObjects } from "../session/evaluate-objects.ts";
 
 /** A run of Pulumi's engine that is to be checked. */
 export interface PulumiRun {
@@ -48,6 +37,7 @@ export interface PulumiRun {
 
 /** A stack in its cluster. */
 interface OpenStack {
+  readonly access: KubectlTarget;
   readonly kubectl: Kubectl;
   readonly home: StackHome;
   /** The ConfigMap of the direct engine, if that engine was the last to change the stack. */
@@ -68,7 +58,7 @@ export interface CheckedStack extends Pick<Evaluation, "resources" | "objects">,
 export async function checkStack(session: Session, run: PulumiRun): Promise<CheckedStack> {
   const stack = await openStack(session, run);
   if (stack?.inventory !== undefined) await session.checkEngine?.(stack.kubectl);
-  const program = await evaluateObjects(session, stack && run.access);
+  const program = await evaluateForPulumi(session, stack && run.access);
   session.enforcePolicy?.(program.objects, session.log);
   const lease = run.isUp && stack !== undefined ? await acquireIfPermitted(stack, session.log) : undefined;
   const release = async () => lease?.release();
@@ -94,44 +84,25 @@ async function openStack(session: Session, { access, mayBeDown }: PulumiRun): Pr
   try {
     const home = await findHome(kubectl, claim, undefined);
     const [inventory] = await kubectl.get([inventoryIdentity(home.name)]);
-    return { kubectl, home, inventory };
+    return { access, kubectl, home, inventory };
   } catch (error) {
     // An account for Pulumi may have no access to quorum's namespace.
-    if (isForbidden(error)) return { kubectl, home: plainHome(claim.stack, claim.owner), inventory: undefined };
+    if (isForbidden(error)) return { access, kubectl, home: plainHome(claim.stack, claim.owner), inventory: undefined };
     if (!mayBeDown || error instanceof Interrupted) throw error;
     session.log(`warning: only the policy is checked for now, as the cluster cannot be read: ${firstLine(error)}`);
     return undefined;
   }
 }
 
-/** Runs the program without its providers: built images and the outputs of other resources are unknown. */
-async function evaluateObjects(
+async function evaluateForPulumi(
   session: Session,
   access: KubectlTarget | undefined,
 ): Promise<Pick<Evaluation, "resources" | "objects">> {
-  // With a record, the objects of an existing cluster depend on nothing else in it.
-  const isRecorded = access?.context !== undefined && recordOf(session.config.values) !== undefined;
-  const config = access === undefined || isRecorded ? offline(session.config) : session.config;
-  // Pulumi shows the program's messages, and creates the resources that are skipped.
-  const silent = { ...session, config, log: () => undefined, skip: () => undefined };
-  const images = imageProvider(session, true);
-  const outputsOf = (step: string) =>
-    step === `control-plane-${kubeconfigStep}` && access?.kubeconfig !== undefined
-      ? { stdout: readFileSync(access.kubeconfig, "utf8") }
-      : {};
-  const { resources } = await evaluateWith(
-    silent,
-    {
-      image: (resource) => Promise.resolve(images.unresolved(resource)),
-      hostStep: ({ name }) => Promise.resolve({ id: name, outputs: outputsOf(name) }),
-    },
-    true,
-  );
+  const { resources, objects } = await evaluateObjects(session, access);
   const ignored = ({ kind }: KubeObject) =>
     [reappliedAnnotation, ...(servingKinds.has(kind) ? [skipAwaitAnnotation] : [])].map(
       (key) => `metadata.annotations["${key}"]`,
     );
-  const objects = objectsOf(silent, resources);
   return {
     resources,
     objects: objects.map((each) => ({ ...each, ignoreChanges: [...each.ignoreChanges, ...ignored(each.object)] })),

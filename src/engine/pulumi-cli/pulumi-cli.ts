@@ -37,7 +37,7 @@ import {
 } from "./pulumi-state.ts";
 import { targetFlags } from "./pulumi-targets.ts";
 import { excludedFlags, mislabelledJobs, staleObjects, stateEntries } from "./state-objects.ts";
-import { reportChecks, rolloutOf, supervise } from "./supervise.ts";
+import { reportChecks, supervise } from "./supervise.ts";
 import { usesClusterRegistry } from "../../plan/images/index.ts";
 import { deleteKeptLines } from "../inventory/delete-kept.ts";
 import { isRollback } from "../../config/rollback-run.ts";
@@ -162,7 +162,7 @@ async function upWith(
   cli: OnStack,
   settings: PulumiSettings,
   targets: readonly Target[],
-  { mirrorImages, beforeHostSteps, onRollout }: Partial<UpOptions>,
+  { mirrorImages, beforeHostSteps, onRollout, history }: Partial<UpOptions>,
 ): Promise<Outputs> {
   const exported = await exportState(cli, "--show-secrets");
   const state = readPulumiState(exported);
@@ -229,7 +229,7 @@ async function upWith(
   let after = state;
   // Cancelling could leave one of the user's own resources half created.
   const mayCancel = isSparing || userResources(checked.resources).size === 0;
-  await supervise(session, checked, async (stuck) => {
+  await supervise({ ...session, onRollout, history }, checked, async (report, stuck) => {
     if (cluster !== undefined)
       await keepClaims(deletedOf(cluster.plan.removals), { ...session, kubectl: cluster.kubectl });
     const args = [...change, ...(isStale && !refreshesLater ? ["--refresh"] : [])];
@@ -242,7 +242,7 @@ async function upWith(
     });
     const now = accessOf(after, settings);
     const images = after.images.map(({ imageName, digest }) => `${withoutTag(imageName)}@${digest}`);
-    if (now !== undefined) await onRollout?.(rolloutOf(checked, images));
+    if (now !== undefined) await report(images);
     return { failure, access: now };
   }).catch(async (error: unknown) => {
     if (!(error instanceof Interrupted)) await recordRecreated(onStack, checked, exported, settings);

@@ -9,7 +9,7 @@ import { isOurs } from "../inventory/stack-home.ts";
 import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
 import type { Session } from "../session/session.ts";
 import { type CheckedStack, checkStack, findWorkloads, type PulumiRun } from "./check-stack.ts";
-import { reportChecks, rolloutOf, supervise } from "./supervise.ts";
+import { reportChecks, supervise } from "./supervise.ts";
 import type { RunAnnotations } from "../../program/run-annotations.ts";
 import { annotationsFor, nameOf } from "./annotate-run.ts";
 import { findUnwritten } from "./unwritten-workloads.ts";
@@ -36,20 +36,20 @@ export async function checkProgram(session: Session, program: RunningProgram): P
 export async function superviseProgram(
   session: Session,
   program: RunningProgram,
-  { onRollout }: UpOptions,
+  { onRollout, history }: UpOptions,
 ): Promise<{ readonly isPartial: boolean }> {
   await using checked = await checkStack(session, program);
   refuseTransfers(checked);
   warnAboutReruns(session, checked);
   const { cluster } = checked;
   let built: readonly string[] = [];
-  await supervise({ ...session, lacksTimeoutOption: true }, checked, async (stuck) => {
+  await supervise({ ...session, onRollout, history, lacksTimeoutOption: true }, checked, async (report, stuck) => {
     stuck?.addEventListener("abort", program.stop);
     program.proceed(annotationsFor(cluster?.plan.changes ?? [], true, cluster?.inventory));
     const failure = "pulumi up has failed";
     for await (const { images, declared, failed } of program.messages) {
       if (failed === true) return { failure };
-      if (images !== undefined) await onRollout?.(rolloutOf(checked, (built = images)));
+      if (images !== undefined) await report((built = images));
       if (declared === undefined) continue;
       await keepRemovedClaims(session, checked, new Set(declared));
       return { failure: undefined };

@@ -5,13 +5,11 @@ import { findLosses, warnOfLosses } from "../inventory/data-loss.ts";
 import { readInventory } from "../inventory/inventory.ts";
 import { withoutKubectlFields } from "../inventory/kubectl-fields.ts";
 import { type Kubectl, type KubectlTarget, LiveObjects } from "../kubernetes/kubectl.ts";
-import { readGoodStates, rollsBack } from "../kubernetes/last-good.ts";
+import { rollsBack } from "../kubernetes/last-good.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
 import { managesGeneratedLabels, withUnmanagedLabels } from "../planner/one-off.ts";
 import { kubectlFieldsLines } from "../planner/report.ts";
 import { deleteUnstarted } from "../planner/unstarted-migrations.ts";
-import { AnswerWatch } from "../rollout/answers.ts";
-import { type RollbackSettings, waitOrRollBack } from "../rollout/rollback.ts";
 import { identityOf, type KubeObject } from "../runtime/objects.ts";
 import { unknown } from "../runtime/registration.ts";
 import { openCluster, type Session } from "../session/session.ts";
@@ -22,6 +20,7 @@ import { closeConnections, keepConnections } from "../rollout/old-connections.ts
 import { deletedOf } from "../inventory/removals.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { skipsAwait } from "./annotate-run.ts";
+import { guardSettings, RolloutGuard } from "../rollout/rollout-guard.ts";
 
 /** Prints what a preview of Pulumi's does not show: fields from kubectl, and data that are deleted with their objects. */
 export async function reportChecks({ log }: Session, { cluster }: CheckedStack): Promise<void> {
@@ -44,25 +43,37 @@ export interface PulumiResult {
  * Lets Pulumi's engine write the objects of a checked stack, and does around that what the direct engine does: it names the causes of
  * failing pods, waits until the workloads are available, and rolls back those that the run has broken.
  *
+ * @param write reports the images once Pulumi has built them
  * @throws if Pulumi fails, or a workload does
  */
 export async function supervise(
   session: Session,
   checked: CheckedStack,
-  write: (stuck?: AbortSignal) => Promise<PulumiResult>,
+  write: (report: (images: readonly string[]) => Promise<void>, stuck?: AbortSignal) => Promise<PulumiResult>,
 ): Promise<void> {
   const { cluster, objects } = checked;
   const { timeoutSeconds, log } = session;
   const { changes = [] } = cluster?.plan ?? {};
   const awaited = (cluster === undefined ? objects : changes.map(({ desired }) => desired)).map(({ object }) => object);
   if (cluster === undefined) {
-    const { failure, access } = await write();
-    const lines =
-      access &&
-      (await checkWorkloads(session, await openCluster(session, access), awaited, failure, { before: new Map() }));
-    return refuseFailure([failure, lines]);
+    const { failure, access } = await write(async (images) => session.onRollout?.(rolloutOf(checked, images)));
+    if (access === undefined) return refuseFailure([failure]);
+    const kubectl = await openCluster(session, access);
+    const settings = { ...guardSettings(session, access), kubectl, writer: pulumiWriter(kubectl) };
+    const guard = await RolloutGuard.start({ changes: [], removals: [] }, settings);
+    return refuseFailure([failure, await checkWorkloads(guard, kubectl, awaited, failure)]);
   }
   const { kubectl, plan, inventory } = cluster;
+  const guard = await RolloutGuard.start(plan, {
+    ...guardSettings(session, cluster.access),
+    kubectl,
+    history: await session.history?.(),
+    writer: pulumiWriter(kubectl),
+  });
+  const report = async (images?: readonly string[]) =>
+    session.onRollout?.({ ...rolloutOf(checked, images), record: guard });
+  // A run that is interrupted before it knows its images may still have changed these workloads.
+  if (Object.keys(guard.unproven).length > 0) await report();
   for (const line of kubectlFieldsLines(plan)) log(line);
   // A field that the direct engine still owned would stay when it is removed from the program.
   if (inventory !== undefined)
@@ -74,15 +85,17 @@ export async function supervise(
   await keepConnections(kubectl, changes, deletedOf(plan.removals));
   await resumeAutoscaled(kubectl, changes);
   await stopReplaced(plan.replaced ?? [], { kubectl, timeoutSeconds, log });
-  const before = await readGoodStates(kubectl, changes.flatMap(({ live }) => live ?? []).filter(rollsBack));
-  const answers = await AnswerWatch.start({ ...session, kubectl }, changes);
   const read = () => findWorkloads(cluster, objects, [{ apiVersion: "batch/v1", kind: "Job" }]);
   // An update by release 0.2.1 has applied these labels, which the program does not have.
   if (objects.some(({ object }) => object.kind === "Job")) {
     const jobs = await kubectl.get((await read()).filter(({ kind }) => kind === "Job").map(identityOf));
     await replaceAll(kubectl, jobs, { transfer: withUnmanagedLabels, isLeft: managesGeneratedLabels });
   }
-  const { result, lines: causes, failed } = await diagnoseDuring(write, read, { ...session, kubectl });
+  const {
+    result,
+    lines: causes,
+    failed,
+  } = await diagnoseDuring((stuck) => write(report, stuck), read, { ...session, kubectl });
   if (result.mayBeCancelled === true && failed.length === 0) throw new Interrupted();
   // Pulumi's provider neither shows nor removes the fields that kubectl added.
   for (const { object, kubectlFields } of changes)
@@ -90,15 +103,15 @@ export async function supervise(
       const transfer = (live: KubeObject) => withoutKubectlFields(live, object);
       await replaceAll(kubectl, await kubectl.get([identityOf(object)]), { transfer, isLeft: () => true });
     }
-  const broken = await checkWorkloads(session, kubectl, awaited, result.failure, { before, answers, givenUp: failed });
+  const broken = await checkWorkloads(guard, kubectl, awaited, result.failure, failed);
   refuseFailure([result.failure, ...causes.filter((line) => broken?.includes(line) !== true), broken]);
   await closeConnections(
     changes.map(({ object }) => object),
     { kubectl, log, timeoutSeconds },
   );
-  if (inventory === undefined) return;
   // From now on Pulumi's state counts, and the inventory would give the direct engine an outdated view of the stack.
-  await kubectl.remove([identityOf(inventory)], timeoutSeconds);
+  if (inventory !== undefined) await kubectl.remove([identityOf(inventory)], timeoutSeconds);
+  await guard.finish();
 }
 
 function refuseFailure(lines: readonly (string | undefined)[]): void {
@@ -109,14 +122,15 @@ function refuseFailure(lines: readonly (string | undefined)[]): void {
 /**
  * The provider ignores minReadySeconds, and considers a Deployment ready if its replicas changed together with its template.
  *
+ * @param givenUp the workloads and Jobs that Pulumi has waited for in vain
  * @returns what has failed; undefined if all are ready
  */
 async function checkWorkloads(
-  { timeoutSeconds, services, offNodes, lacksTimeoutOption, log }: Session,
+  guard: RolloutGuard,
   kubectl: Kubectl,
   desired: readonly KubeObject[],
   failure: string | undefined,
-  earlier: Pick<RollbackSettings, "before" | "answers" | "givenUp">,
+  givenUp: readonly KubeObject[] = [],
 ): Promise<string | undefined> {
   const objects = desired.map(identityOf);
   // A live workload may have this annotation only because it was down before the run.
@@ -125,18 +139,9 @@ async function checkWorkloads(
     rollsBack(workload) || (failure === undefined && skipped.find(identityOf(workload)) === undefined);
   try {
     const workloads = await kubectl.get(objects.filter(({ kind }) => servingKinds.has(kind)));
-    const writer = pulumiWriter(kubectl);
-    await waitOrRollBack(workloads.filter(isAwaited), {
-      kubectl,
-      log,
-      timeoutSeconds,
-      services,
-      offNodes,
-      lacksTimeoutOption,
-      writer,
-      others: objects,
-      ...earlier,
-    });
+    guard.noteWritten(workloads);
+    if (!givenUp.every(rollsBack)) return (await guard.rollBack(givenUp)).join("\n") || undefined;
+    await guard.wait(workloads.filter(isAwaited), { givenUp });
     return undefined;
   } catch (error) {
     if (!(error instanceof Error) || error.name === "Interrupted") throw error;
@@ -145,7 +150,7 @@ async function checkWorkloads(
 }
 
 /** What a run deploys. Fields that depend on a built image do not count as changes, as the release compares its images itself. */
-export function rolloutOf({ cluster }: CheckedStack, images: readonly string[]): Rollout {
+function rolloutOf({ cluster }: CheckedStack, images: Rollout["images"]): Rollout {
   const changed = (cluster?.plan.changes ?? []).filter(
     ({ action, object, fields }) =>
       (action === "create" && object.kind !== "Job") || fields.some(({ to }) => to !== unknown),

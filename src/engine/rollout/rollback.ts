@@ -1,11 +1,12 @@
 import { knownImages } from "../../config/read-known-images.ts";
 import { claimUsers } from "../../plan/workloads/index.ts";
-import { type Kubectl, LiveObjects, NoResponseError } from "../kubernetes/kubectl.ts";
+import { type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
 import { contentOf, followsRelease, type GoodState, rollsBack, servingTemplate } from "../kubernetes/last-good.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
-import { NotReadyError, type WaitSettings, waitUntilReady } from "./wait.ts";
+import { type WaitSettings, waitUntilReady } from "./wait.ts";
 import { type LivePodTemplate, templateOf, statusOf } from "../kubernetes/live-fields.ts";
 import type { RollbackWriter } from "./rollback-writer.ts";
+import { Interrupted } from "../../system/errors.ts";
 
 export interface RollbackSettings extends WaitSettings {
   /** Workloads that were good before the run, by key. */
@@ -13,43 +14,31 @@ export interface RollbackSettings extends WaitSettings {
   readonly writer: RollbackWriter;
 }
 
-/**
- * Waits until all of these objects are ready. A workload with automatic rollback that does not become ready is rolled
- * back to its last good template, and the function waits for that too.
- *
- * @throws NotReadyError, whose message also lists what was rolled back
- */
-export async function waitOrRollBack(objects: readonly KubeObject[], settings: RollbackSettings): Promise<void> {
-  try {
-    await waitUntilReady(objects, settings);
-  } catch (error) {
-    if (error instanceof NoResponseError && objects.some(rollsBack))
-      throw new NoResponseError(
-        `${error.message}\nthe rollout continues, and nothing was rolled back; the next up waits for it, and rolls back what has failed`,
-      );
-    if (!(error instanceof NotReadyError)) throw error;
-    const lines = await rollBack(error.objects.filter(rollsBack), { ...settings, answers: undefined });
-    throw lines.length === 0 ? error : new NotReadyError([error.message, ...lines].join("\n"), error.objects);
-  }
+/** The first part of an automatic rollback. */
+export interface Reverted {
+  /** Each workload that has its last good template again, with the words for that. */
+  readonly workloads: readonly { readonly workload: KubeObject; readonly revision: string }[];
+  /** Why others have not. */
+  readonly refusals: readonly string[];
 }
 
-/** Restores all workloads before it waits for any, as visitors may be waiting too. Returns one line per workload. */
-async function rollBack(failed: readonly KubeObject[], settings: RollbackSettings): Promise<string[]> {
+/**
+ * Gives the failed workloads, and then the others of their release, their last good templates and files. It renders nothing and waits
+ * for nothing, as visitors may be waiting.
+ */
+export async function revertWorkloads(objects: readonly KubeObject[], settings: RollbackSettings): Promise<Reverted> {
   const { kubectl, log, writer } = settings;
-  const lines: string[] = [];
-  const restored: { workload: KubeObject; revision: string }[] = [];
-  const noteFailure = (workload: KubeObject, error: unknown) => {
-    if (!(error instanceof Error) || error.name === "Interrupted") throw error;
-    lines.push(`${nameOf(workload)} could not be rolled back to its last working revision: ${error.message}`);
-  };
+  const failed = objects.filter(rollsBack);
+  const workloads: Reverted["workloads"][number][] = [];
+  const refusals: string[] = [];
   for (const workload of [...failed, ...(await othersOfRelease(failed, settings))]) {
     settings.assertLease?.();
     const goodState = await lastGood(workload, settings);
-    const refusal = typeof goodState === "string" ? goodState : downgradeOf(workload, goodState);
+    const refusal = typeof goodState === "string" ? goodState : downgradeOf(workload, goodState.template);
     if (refusal !== undefined || typeof goodState === "string") {
       // By default, a workload with nothing to return to needs no line.
       const isNews = typeof goodState !== "string" || !followsRelease(workload);
-      if (failed.includes(workload) && isNews) lines.push(`${nameOf(workload)} is not rolled back: ${refusal}`);
+      if (failed.includes(workload) && isNews) refusals.push(`${nameOf(workload)} is not rolled back: ${refusal}`);
       continue;
     }
     const revision = `its last working revision (image ${imagesOf(goodState.template).replaceAll(/(@sha256:\w{12})\w+/g, "$1")})`;
@@ -57,20 +46,31 @@ async function rollBack(failed: readonly KubeObject[], settings: RollbackSetting
     try {
       await writer.revert(workload, goodState);
       await removeBadPods(kubectl, workload);
-      restored.push({ workload, revision });
+      workloads.push({ workload, revision });
     } catch (error) {
-      noteFailure(workload, error);
+      refusals.push(failureLine(workload, error));
     }
   }
-  for (const { workload, revision } of restored)
-    await waitUntilReady([workload], settings).then(
-      () =>
-        lines.push(
-          `${nameOf(workload)} was rolled back to ${revision} and is ready; the change is not deployed, so fix it and run up again`,
-        ),
-      (error: unknown) => noteFailure(workload, error),
-    );
-  return lines;
+  return { workloads, refusals };
+}
+
+/** Waits for a workload that was rolled back. @returns whether it is ready, and a line that says so */
+export function awaitReverted(
+  { workload, revision }: Reverted["workloads"][number],
+  settings: WaitSettings,
+): Promise<{ readonly isReady: boolean; readonly line: string }> {
+  return waitUntilReady([workload], settings).then(
+    () => ({
+      isReady: true,
+      line: `${nameOf(workload)} was rolled back to ${revision} and is ready; the change is not deployed, so fix it and run up again`,
+    }),
+    (error: unknown) => ({ isReady: false, line: failureLine(workload, error) }),
+  );
+}
+
+function failureLine(workload: KubeObject, error: unknown): string {
+  if (!(error instanceof Error) || error instanceof Interrupted) throw error;
+  return `${nameOf(workload)} could not be rolled back to its last working revision: ${error.message}`;
 }
 
 const nameOf = (workload: KubeObject): string => describe(identityOf(workload));
@@ -87,7 +87,7 @@ async function othersOfRelease(
 }
 
 /** Whether a workload is a known database. Unless it has asked for a rollback itself, every StatefulSet with claims counts as one. */
-function hasData(workload: KubeObject): boolean {
+export function hasData(workload: KubeObject): boolean {
   const isUnknownServer = workload.kind === "StatefulSet" && followsRelease(workload);
   return claimUsers([workload], knownImages()).some(
     ({ database, data, mounts }) => mounts.length > 0 && (isUnknownServer || (database ?? data) !== undefined),
@@ -95,7 +95,7 @@ function hasData(workload: KubeObject): boolean {
 }
 
 /** @returns why a template must not be restored, if it has another image for a workload with data */
-function downgradeOf(workload: KubeObject, { template }: GoodState): string | undefined {
+export function downgradeOf(workload: KubeObject, template: LivePodTemplate): string | undefined {
   if (imagesOf(template) === imagesOf(templateOf(workload)) || !hasData(workload)) return undefined;
   return `its new image may have changed the data, which ${imagesOf(template)} could damage; fix the cause, or restore a backup`;
 }
@@ -125,7 +125,7 @@ async function haveChanged(kubectl: Kubectl, files: readonly KubeObject[]): Prom
  *
  * @see kubernetes.io/docs/concepts/workloads/controllers/statefulset, "Forced rollback"
  */
-async function removeBadPods(kubectl: Kubectl, workload: KubeObject): Promise<void> {
+export async function removeBadPods(kubectl: Kubectl, workload: KubeObject): Promise<void> {
   const { kind, metadata } = workload;
   const { updateRevision } = statusOf(workload);
   if (kind !== "StatefulSet" || updateRevision === undefined) return;

@@ -29,6 +29,7 @@ import { planWaves, type Wave } from "../runtime/waves.ts";
 import type { Rollout } from "../engine.ts";
 import type { OffNodes } from "../kubernetes/off-nodes.ts";
 import { isRollback } from "../../config/rollback-run.ts";
+import type { ReleaseHistory } from "../rollout/release-history.ts";
 
 /** Binaries on this machine, looked up on first use. */
 export interface Tools {
@@ -69,8 +70,10 @@ export interface Session {
   readonly ready?: Promise<unknown> | undefined;
   /** Receives the outputs of an `up` with changes once all objects are applied, while they become ready. @default none */
   readonly applied?: ((outputs: unknown) => Promise<void>) | undefined;
-  /** Called once an `up` has passed its checks and knows its images: with the Pulumi CLI, only after its run. @default none */
+  /** Called once an `up` knows its images, and with the Pulumi CLI also before it changes a workload. @default none */
   readonly onRollout?: ((rollout: Rollout) => Promise<void>) | undefined;
+  /** Reads what an `up` must know of the stack's releases; undefined without one. @default there is none */
+  readonly history?: (() => Promise<ReleaseHistory | undefined>) | undefined;
   /** Restricts an `up` or a preview to these targets. @default the whole stack */
   readonly targets?: readonly Target[];
   /** Prompts before an `up` that permanently deletes data; throws if the user declines. @default no prompt */

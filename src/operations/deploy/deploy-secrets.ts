@@ -7,6 +7,7 @@ import { openStore, releasedSecrets } from "../secrets/stack-store.ts";
 import { deployStack } from "./deploy-stack.ts";
 import { readForGuard } from "../stack/open-cluster.ts";
 import { readRunningValues } from "../secrets/running-values.ts";
+import { hasServed } from "../records/release.ts";
 
 /**
  * Gives the pods the values that `secret set` has saved. It deploys the release that serves, as the checkout may have other code.
@@ -36,7 +37,7 @@ export async function deploySecrets(run: Run<Flags<"stage">>, saved: readonly Ne
 /** @returns the values that the last deployed release uses */
 async function replacePods(run: Run, values: readonly NewValue[]): Promise<NewValue[]> {
   const store = await openStore(run.stack);
-  const deployed = (await releasedSecrets(store)).find(({ release }) => release.result === "deployed");
+  const deployed = (await releasedSecrets(store)).find(({ release }) => hasServed(release));
   const used = values.filter(({ key }) => deployed?.secrets.some((secret) => secret.key === key));
   if (used.length === 0) return [];
   const secrets = new Map(used.map((secret) => [secret.key, clusterForm(secret, secret.value, store.config)]));

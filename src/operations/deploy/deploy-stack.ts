@@ -16,6 +16,7 @@ import { shareReads } from "../../system/read-proxy.ts";
 import { shareLogins } from "../../engine/hosts/shared-logins.ts";
 import { printOutputs } from "./print-outputs.ts";
 import { countKnownAdvice, omitKnownAdvice } from "../releases/known-advice.ts";
+import { readHistory } from "../releases/read-history.ts";
 
 export type DeployArguments = CheckoutArguments & Flags<"set-secrets">;
 
@@ -99,7 +100,16 @@ export async function deployStack(run: Run<DeployArguments>, app: AppSource, hoo
     isCommand && app.from === "checkout" && steps.buildBeforeHosts,
     beforeApply ?? false,
     (current: Run) =>
-      steps.apply(current, upOptions, { openDevEngine, pulumiUp }).finally(() => isLast && countKnownAdvice(current)),
+      steps
+        .apply(
+          current,
+          {
+            ...upOptions,
+            history: isDev ? undefined : () => readHistory(current, needsHosts === true || fillsRegistry === true),
+          },
+          { openDevEngine, pulumiUp },
+        )
+        .finally(() => isLast && countKnownAdvice(current)),
     afterApply ?? false,
     isLast && app.from === "checkout" && steps.deleteOldImages,
     steps.printRemainingDifferences,

@@ -7,6 +7,7 @@ import { attempt } from "../../plan/util/index.ts";
 import {
   appIn,
   appSecret,
+  hasServed,
   parseRelease,
   type Release,
   releaseNumberOf,
@@ -55,7 +56,7 @@ export async function withApps(kubectl: Kubectl, id: ReleaseOwner, releases: rea
 const appIdentities = (id: ReleaseOwner, releases: readonly Release[]): ObjectIdentity[] =>
   releases.flatMap((release) => (release.appNamespace === undefined ? [] : identityOf(appSecret(id, release))));
 
-function noneIfForbidden(error: unknown): never[] {
+export function noneIfForbidden(error: unknown): never[] {
   if (!isForbidden(error)) throw error;
   return [];
 }
@@ -87,8 +88,9 @@ export const lastDeployed = (stored: readonly KubeObject[]): KubeObject | undefi
 
 /** The releases to delete after another one was added. The last deployed one stays, as failed ones must not displace it. */
 export function expiredReleases(earlier: readonly KubeObject[]): KubeObject[] {
-  const lastGood = lastDeployed(earlier);
-  return earlier.slice(keptReleases - 1).filter((object) => object !== lastGood);
+  const served = earlier.find((object) => attempt(() => hasServed(parseRelease(object))));
+  const kept = [lastDeployed(earlier), served];
+  return earlier.slice(keptReleases - 1).filter((object) => !kept.includes(object));
 }
 
 export async function deleteReleases(kubectl: Kubectl, id: ReleaseOwner, stored: readonly KubeObject[]): Promise<void> {

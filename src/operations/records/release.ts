@@ -2,8 +2,9 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { ownerLabel } from "../../../components/platform/stack-labels.ts";
 import { inventoryIdentity, releaseLabel, systemNamespace } from "../../engine/inventory/inventory.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
-import { attempt, isMapping, parseJson } from "../../plan/util/index.ts";
+import { attempt, isMapping, list, parseJson } from "../../plan/util/index.ts";
 import { type Outline, outlineFormat } from "./outline.ts";
+import type { Unproven } from "../../engine/rollout/release-history.ts";
 
 /** Sections of a stack file by their keys, such as `quorum:services`. */
 export type Sections = Readonly<Record<string, unknown>>;
@@ -24,6 +25,12 @@ export interface Release {
   readonly commit?: string | undefined;
   /** `unfinished`: it is running, or was interrupted. `partial`: it had `--target`. */
   readonly result: "deployed" | "failed" | "unfinished" | "partial";
+  /** What it, or a later run that recorded no release, has left unproven. Earlier versions record none. */
+  readonly unproven?: Unproven | undefined;
+  /** Set if it has failed, and the app has the objects of another release. */
+  readonly serving?: Serving | undefined;
+  /** Set if it has failed only because these workloads, by key, were down before and after it. Its objects then stay. */
+  readonly stillDown?: readonly string[] | undefined;
   /** The release that it restored. */
   readonly rollbackTo?: number | undefined;
   /** The latest checkout whose deployment had this result; later ones than `commit` changed no service or job. */
@@ -47,6 +54,20 @@ export interface Release {
   /** References of the images of `quorum:images.builds`, by name. */
   readonly images: Readonly<Record<string, string>>;
 }
+
+/** The release whose objects the app has. */
+export interface Serving {
+  readonly number: number;
+  /** How the app differs from it. */
+  readonly exceptions: readonly string[];
+}
+
+/** `release 4 serves, except that the claim web-data keeps its size`. */
+export const servingLine = ({ number, exceptions }: Serving): string =>
+  `release ${number} serves${exceptions.length === 0 ? "" : `, except that ${list(exceptions)}`}`;
+
+/** Whether all objects of a release were written, and stayed. */
+export const hasServed = ({ result, stillDown }: Release): boolean => result === "deployed" || stillDown !== undefined;
 
 /** The commit that was checked out, with what identifies it for a clone that does not have it. */
 export interface Checkout {

@@ -23,12 +23,21 @@ export async function findUnrecordedImages(
   stack: string,
   release: Release,
 ): Promise<string[]> {
+  return unrecordedImages(await readServices(kubectl, location, stack), location, release);
+}
+
+/** The same for these workloads. */
+export function unrecordedImages(
+  workloads: readonly KubeObject[],
+  location: ImageLocation,
+  release: Release,
+): string[] {
   const written = JSON.stringify(release.config);
   const digests = digestsOf(release);
   // A service or a version may refer to another image of a build by its full name.
   const isReleased = (name: string, digest: string | undefined) =>
     digest === digests[name] || written.includes(digest ?? `${location.imageDirectory}/${name}:`);
-  return [...(await runningDigests(kubectl, location, stack))].flatMap(([name, running]) =>
+  return [...digestsIn(workloads, location)].flatMap(([name, running]) =>
     Object.hasOwn(digests, name) && [...running].some((digest) => !isReleased(name, digest)) ? name : [],
   );
 }
@@ -39,9 +48,13 @@ export async function runningDigests(
   location: ImageLocation,
   stack: string,
 ): Promise<Map<string, Set<string | undefined>>> {
+  return digestsIn(await readServices(kubectl, location, stack), location);
+}
+
+async function readServices(kubectl: Kubectl, location: ImageLocation, stack: string): Promise<KubeObject[]> {
   const selector = `${stackLabel}=${stack},${ownerLabel}=${location.owner ?? ""}`;
   const query = ["deployments,statefulsets,daemonsets", "-n", location.appsNamespace, "-l", selector];
-  return digestsIn((await getPermitted(kubectl, query)) ?? [], location);
+  return (await getPermitted(kubectl, query)) ?? [];
 }
 
 /** The digests of a stack's builds in the containers of workloads, by name; undefined for an image without one. */

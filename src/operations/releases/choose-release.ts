@@ -1,6 +1,6 @@
 import { list } from "../../plan/util/index.ts";
 import { appChanges, secretChanges } from "./release-changes.ts";
-import type { Release } from "../records/release.ts";
+import { hasServed, type Release } from "../records/release.ts";
 
 export interface RollbackRequest {
   readonly stack: string;
@@ -42,7 +42,7 @@ export function chooseRelease(
   }
   if (latest.result !== "deployed" || hasUnrecorded) {
     const retried = latest.result === "deployed" ? undefined : numbered(latest.rollbackTo);
-    const last = retried ?? deployed[0];
+    const last = retried ?? numbered(releases.find(hasServed)?.serving?.number) ?? deployed[0];
     if (last === undefined) throw new Error(`no release of stack ${stack} was deployed; ${fix}`);
     return last;
   }

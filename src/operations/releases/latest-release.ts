@@ -2,7 +2,7 @@ import { isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { attempt } from "../../plan/util/index.ts";
 import { timeAgo } from "./history-table.ts";
 import { listReleases, type StackId } from "../records/release-store.ts";
-import { parseRelease, type Release, releaseName } from "../records/release.ts";
+import { parseRelease, type Release, releaseName, type Serving } from "../records/release.ts";
 
 export type ReleaseSummary = Pick<Release, "number" | "time" | "user" | "commit" | "result" | "rollbackTo" | "images">;
 
@@ -24,4 +24,15 @@ export function releaseLine(release: ReleaseSummary, now: number): string {
   const { rollbackTo, result, time, user } = release;
   const what = rollbackTo === undefined ? "" : `, a rollback to ${rollbackTo}`;
   return `${releaseName(release)}${what}: ${result}, ${timeAgo(time, now)} by ${user}`;
+}
+
+/**
+ * The release that serves; undefined if the app may have the objects of several.
+ *
+ * @param unrecorded the builds of which services run another image than the latest release has
+ */
+export function servingOf({ number, result, serving }: Release, unrecorded: readonly string[]): Serving | undefined {
+  return result === "deployed"
+    ? { number, exceptions: unrecorded.map((name) => `another build of ${name} runs`) }
+    : serving;
 }

@@ -6,7 +6,7 @@ import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { pageImage } from "../../plan/catalog/index.ts";
 import { parseImage, ownRepository } from "../../plan/images/index.ts";
-import { attempt, present, withoutKeys } from "../../plan/util/index.ts";
+import { attempt, list, present, withoutKeys } from "../../plan/util/index.ts";
 import { describeFailure, ExitError, Interrupted } from "../../system/errors.ts";
 import { userName } from "../../system/lock.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
@@ -14,9 +14,8 @@ import type { Flags, Run } from "../stack/run.ts";
 import { appContent } from "./app-content.ts";
 import { recheckCheckout } from "./check-checkout.ts";
 import { describeCommit } from "./checkout.ts";
-import { readServing, type Serving, servingLine } from "./serving.ts";
 import { publishRelease } from "./publish-release.ts";
-import { releaseChanges } from "./release-changes.ts";
+import { otherChanges, releaseChanges } from "./release-changes.ts";
 import { withoutSecrets } from "../records/release-secrets.ts";
 import {
   createRelease,
@@ -31,15 +30,19 @@ import {
 import {
   appOf,
   digestsOf,
+  hasServed,
   parseRelease,
   type Release,
-  releaseNumberOf,
   releaseName,
+  releaseNumberOf,
   type ReleaseOwner,
+  servingLine,
 } from "../records/release.ts";
 import { planOutline } from "../records/plan-outline.ts";
+import { podsLine, readReadyPods, type ReadyPods } from "./ready-pods.ts";
+import type { RolloutRecord } from "../../engine/rollout/release-history.ts";
 
-/** A release that is stored, but has no result yet. */
+/** The stored release of a run that has no result yet. */
 interface Started {
   readonly kubectl: Kubectl;
   readonly config: Config;
@@ -47,7 +50,10 @@ interface Started {
   readonly release: Release;
   readonly earlier: readonly KubeObject[];
   /** The pods that served before it, if a deployed release has any. */
-  readonly serving: Serving | undefined;
+  readonly pods: ReadyPods | undefined;
+  readonly record: RolloutRecord | undefined;
+  /** False if the run changes nothing of which a release consists. `release` is then the deployed one. */
+  readonly isNew: boolean;
 }
 
 /**
@@ -66,7 +72,9 @@ export async function recordRelease<Result extends Awaited<ReturnType<Engine["up
   const finish = async (result: Release["result"]) =>
     started && (await finishRelease(started, result, run.log).catch(warn));
   try {
-    const deployed = await deploy(async (rollout) => void (started = await startRelease(run, rollout).catch(warn)));
+    const deployed = await deploy(
+      async (rollout) => void (started = (await startRelease(run, rollout, started).catch(warn)) ?? started),
+    );
     const line = await finish(
       run.options.targets === undefined && deployed.isPartial !== true ? "deployed" : "partial",
     );
@@ -81,46 +89,60 @@ export async function recordRelease<Result extends Awaited<ReturnType<Engine["up
 }
 
 /**
- * @returns undefined if the latest release is still what runs
+ * @param begun the result of the call before Pulumi had built the images
  * @throws ExitError if a newer checkout was deployed while this run was building
  */
-async function startRelease(run: Run, rollout: Rollout): Promise<Started | undefined> {
+async function startRelease(run: Run, rollout: Rollout, begun: Started | undefined): Promise<Started | undefined> {
   const { stack, restores } = run;
   const { config, kubectl } = await openStackCluster(stack);
   if (config.owner === undefined) return undefined;
   const id = { stack: stack.name, owner: config.owner };
-  const earlier = await listReleases(kubectl, id);
+  const isStored = begun?.isNew === true;
+  const earlier = isStored ? begun.earlier : await listReleases(kubectl, id);
   const readable = earlier.flatMap((object) => attempt(() => parseRelease(object)) ?? []);
   const [running] = await withApps(kubectl, id, readable.filter(({ result }) => result === "deployed").slice(0, 1));
   await recheckCheckout(run, running);
-  const content = { ...contentOf(run, config, imagesOf(config, rollout), readable), outline: planOutline(config) };
+  const images = imagesOf(config, rollout.images ?? Object.values(running?.images ?? {}));
+  const content = { ...contentOf(run, config, images, readable), outline: planOutline(config) };
   const changes = running && releaseChanges(running, content);
   const [stored] = earlier;
   const number = stored === undefined ? 1 : releaseNumberOf(stored) + 1;
   const changesApp = rollout.changed.some((app) => Object.hasOwn({ ...config.services, ...config.jobs }, app));
-  if (running?.number === number - 1 && changes?.length === 0 && !changesApp) {
+  const { record } = rollout;
+  const common = { kubectl, config, id, earlier, record };
+  if (!isStored && running?.number === number - 1 && changes?.length === 0 && !changesApp) {
     // With `--target`, the other workloads may differ from this checkout.
-    if (run.options.targets !== undefined) return undefined;
+    const isWhole = run.options.targets === undefined && rollout.images !== undefined;
     // Such as a newer commit, or quorum's own image, which a rollback keeps as it runs.
-    const updated = { ...running, ...content };
+    const updated = withUnproven({ ...running, ...(isWhole && content) }, record);
     if (!isDeepStrictEqual(present(updated), present(running))) {
       await storeApp(kubectl, id, updated);
       await updateRelease(kubectl, id, updated);
     }
-    return undefined;
+    return { ...common, release: updated, pods: begun?.pods, isNew: false };
   }
   const release: Release = {
     number,
-    time: new Date().toISOString(),
+    time: isStored ? begun.release.time : new Date().toISOString(),
     user: process.env["GITHUB_ACTOR"] ?? process.env["GITLAB_USER_LOGIN"] ?? userName(),
     commit: restores === undefined ? await describeCommit() : restores.commit,
     result: "unfinished",
     rollbackTo: restores?.rollbackTo,
     changes,
+    unproven: record?.unproven,
     ...content,
   };
-  const [serving] = await Promise.all([running && readServing(kubectl, config), createRelease(kubectl, id, release)]);
-  return { kubectl, config, id, release, earlier, serving };
+  const [pods] = await Promise.all([
+    begun?.pods ?? (running && readReadyPods(kubectl, config)),
+    (isStored ? updateRelease : createRelease)(kubectl, id, release),
+  ]);
+  return { ...common, release, pods, isNew: true };
+}
+
+/** A deployed release has the key only while a workload is unproven. */
+function withUnproven(release: Release, record: RolloutRecord | undefined): Release {
+  const isProven = release.result === "deployed" && Object.keys(record?.unproven ?? {}).length === 0;
+  return { ...release, unproven: isProven ? undefined : record?.unproven };
 }
 
 /** What a run deploys. @param earlier the releases before it, the latest first */
@@ -148,11 +170,21 @@ function contentOf(
 }
 
 /** @returns a line for the user */
-async function finishRelease(started: Started, result: Release["result"], log: Run["log"]): Promise<string> {
-  const { kubectl, config, id, release, earlier } = started;
+async function finishRelease(
+  started: Started,
+  result: Release["result"],
+  log: Run["log"],
+): Promise<string | undefined> {
+  const { kubectl, config, id, earlier, record } = started;
+  if (!started.isNew) {
+    const updated = withUnproven(started.release, record);
+    if (!isDeepStrictEqual(updated.unproven, started.release.unproven)) await updateRelease(kubectl, id, updated);
+    return undefined;
+  }
+  const release = withUnproven({ ...started.release, result, ...(result === "failed" && outcomeOf(started)) }, record);
   await Promise.all([
-    // Only now does the namespace of a new stack exist. A release that has failed is never restored.
-    result === "deployed" &&
+    // Only now does the namespace of a new stack exist. A release that has not served is never restored.
+    hasServed(release) &&
       storeApp(kubectl, id, release).catch((error: unknown) => {
         if (error instanceof Interrupted) throw error;
         log(
@@ -160,27 +192,44 @@ async function finishRelease(started: Started, result: Release["result"], log: R
         );
       }),
     publishRelease(kubectl, config, `${releaseName(release)}${result === "deployed" ? "" : `, ${result}`}`),
-    updateRelease(kubectl, id, { ...release, result }),
+    updateRelease(kubectl, id, release),
     deleteReleases(kubectl, id, expiredReleases(earlier)),
   ]);
-  if (result === "failed") return failureLine(started);
+  if (result === "failed") return failureLine({ ...started, release });
   return `${releaseName(release)} is ${result === "partial" ? "partly " : ""}deployed`;
 }
 
-/** Says what serves now, and how to undo the rest. */
-async function failureLine({ kubectl, config, id, release, earlier, serving }: Started): Promise<string> {
-  const deployed = lastDeployed(earlier);
+/** Which release the app has after a failed one, if that is certain. */
+function outcomeOf({ release, earlier, record }: Started): Pick<Release, "serving" | "stillDown"> {
+  const served = earlier.flatMap((object) => attempt(() => parseRelease(object)) ?? []).find(hasServed);
+  if (served === undefined) return {};
+  const number = served.serving?.number ?? served.number;
+  const { stillDown, exceptions } = record ?? {};
+  if (stillDown !== undefined) {
+    const down = [...stillDown.values()].map(({ metadata }) => `${metadata.name} does not work`);
+    return { stillDown: [...stillDown.keys()], serving: { number: release.rollbackTo ?? number, exceptions: down } };
+  }
+  if (exceptions === undefined) return {};
+  const sections = new Set(otherChanges(served.config, release.config).map((key) => `quorum:${key.split(".")[0]}`));
+  const others = sections.size === 0 ? [] : [`the changes of ${list([...sections])} are not undone`];
+  return { serving: { number, exceptions: [...exceptions, ...others] } };
+}
+
+/** Says what serves now, or else how to undo the release. */
+async function failureLine({ kubectl, config, id, release, earlier, pods }: Started): Promise<string> {
   const failed = `${releaseName(release)} failed`;
-  if (deployed === undefined) return failed;
-  const undo = release.rollbackTo === undefined ? `to undo it: npx quorum rollback --stack ${id.stack}` : undefined;
-  const now = serving && (await readServing(kubectl, config));
-  const numbers = { old: releaseNumberOf(deployed), failed: release.number };
-  const rest = serving && now ? servingLine(serving, now, numbers, undo) : undo;
-  return rest === undefined ? failed : `${failed}; ${rest}`;
+  if (release.serving !== undefined) return `${failed}; ${servingLine(release.serving)}`;
+  if (lastDeployed(earlier) === undefined) return failed;
+  const now = pods && (await readReadyPods(kubectl, config));
+  const { changes = [], rollbackTo } = release;
+  // A rollback keeps the values of secrets.
+  const isOfSecrets = changes.length > 0 && changes.every((change) => change.startsWith("secret "));
+  const undo = rollbackTo === undefined && !isOfSecrets ? [`to undo it: npx quorum rollback --stack ${id.stack}`] : [];
+  return [failed, ...(pods && now ? [podsLine(pods, now)] : []), ...undo].join("; ");
 }
 
 /** The references of the stack's builds: as they were built, or pinned in its file. */
-function imagesOf({ images: { registry, builds } }: Config, { images }: Rollout): Record<string, string> {
+function imagesOf({ images: { registry, builds } }: Config, images: readonly string[]): Record<string, string> {
   const references = Object.entries(builds).flatMap(([name, { digest }]) => {
     const reference =
       digest === undefined

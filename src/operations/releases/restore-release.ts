@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import { asRollback, precedingCheckout } from "../../config/rollback-run.ts";
 import type { Config } from "../../config/parse.ts";
-import type { Stack } from "../../engine/stack-file/load-stack.ts";
+import { Stack } from "../../engine/stack-file/load-stack.ts";
 import { pageImage } from "../../plan/catalog/index.ts";
 import { InputError, list, withoutKeys } from "../../plan/util/index.ts";
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
@@ -23,6 +23,10 @@ import { lacksImage } from "../images/cluster-images.ts";
 import { reachCluster } from "../stack/reach-cluster.ts";
 import { withUnstarted } from "./unstarted-services.ts";
 import { exceptionLines } from "./exception-lines.ts";
+import type { PulumiConfig } from "../../engine/stack-file/read-stack.ts";
+import { asPartial } from "../../config/runner.ts";
+import { openSession } from "../stack/open-engine.ts";
+import { keepRunningSecrets } from "../secrets/kept-secrets.ts";
 
 /** Chooses the release, checks that it can be restored, and says what changes. */
 export async function restoreRelease(run: Run, number: number | undefined): Promise<Run> {
@@ -84,6 +88,26 @@ export async function restoreRelease(run: Run, number: number | undefined): Prom
   if (others.length > 0)
     log(`warning: this also deploys what ${basename(stack.options.source.file)} changes in ${list(others)}`);
   return { ...run, stack: restored, restores };
+}
+
+/**
+ * The program's values for the automatic rollback of a run: those of a `rollback` to the release that served before it.
+ *
+ * @throws if that release cannot be restored as it was
+ */
+export async function servedConfig(run: Run, served: Release): Promise<PulumiConfig> {
+  const { options } = run.stack;
+  const lost = unrestorableKeys(served, run.stack.sections());
+  if (lost.length > 0) throw new Error(`release ${served.number} does not have the values of ${list(lost)}`);
+  const restore = (sections: Sections) =>
+    restoreSections(options.rewrite?.(sections) ?? sections, wholeConfig(served), []);
+  // A patch may be for an object of the user's code, which does not run under plain Pulumi.
+  const rewrite = (sections: Sections) =>
+    asRollback({ ...withDigests(restore(sections), digestsOf(served)), ...asPartial({ values: {} }).values });
+  // The stack of a plain Pulumi run ignores overrides.
+  const stack = new Stack({ ...options, rewrite });
+  validateRestored(stack, served, "available");
+  return (await openSession(await keepRunningSecrets({ ...run, stack }), "available")).config;
 }
 
 async function isOlderThan(release: Release): Promise<boolean> {

@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import type { Run } from "../stack/run.ts";
 import { changedWorkloads, readLive, refuseBuilds, runningOr, withoutNewBuilds } from "./running-app.ts";
-import { digestsOf, type Release, releaseName, type Sections } from "../records/release.ts";
+import { digestsOf, hasServed, type Release, releaseName, type Sections } from "../records/release.ts";
 import { appContent, wholeConfig } from "./app-content.ts";
 import { restoreSections, withDigests, withOtherSections } from "../records/restore-sections.ts";
 import { keepingJobs } from "../../config/rollback-run.ts";
@@ -24,7 +24,7 @@ import { exceptionLines } from "./exception-lines.ts";
 export async function readServingApp(run: Run): Promise<Run> {
   const { stack, log } = run;
   const live = await readLive(run);
-  const release = live.releases.find(({ result }) => result === "deployed");
+  const release = live.releases.find(hasServed);
   if (release === undefined)
     throw new Error(`no release of stack ${stack.name} was deployed; fix the stack, and run up`);
   const later = live.releases.filter(({ number }) => number > release.number);

@@ -21,8 +21,11 @@ export async function savingSecrets<Result>(
   const { storeChanges: changes } = run;
   if (changes === undefined) return deploy(record);
   let remaining: readonly Addition[] = [];
+  let isSaved = false;
   try {
     return await deploy(async (rollout) => {
+      if (isSaved) return record?.(rollout);
+      isSaved = true;
       const store = await openStore(run.stack);
       refuseOvertaken(run, store, changes);
       await record?.(rollout);

@@ -189,7 +189,7 @@ export async function openSession(run: Run, secrets: "required" | "available" = 
   return {
     workspace,
     config: stack.values({ owner }),
-    program: programFile(workspace),
+    program: run.program ?? programFile(workspace),
     tools: {
       kubectl: () => toolPath("kubectl"),
       docker: dockerForBuilds,

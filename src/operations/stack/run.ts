@@ -45,6 +45,8 @@ export interface Run<Own = object> {
   readonly options: StackArguments & Own;
   readonly stack: Stack;
   readonly log: Log;
+  /** Set under plain Pulumi, which alone may run the user's code. @default the checkout's program */
+  readonly program?: Session["program"];
   /** Set by `printEngine`. */
   readonly engine?: StackEngine;
   /** Set by `omitKnownAdvice`, and filled by the log. */

@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
-import { applyPlan } from "../../../src/engine/direct/apply.ts";
 import { planChanges } from "../../../src/engine/planner/changes.ts";
 import { KubectlError } from "../../../src/engine/kubernetes/kubectl.ts";
 import type { Lease } from "../../../src/engine/inventory/lease.ts";
@@ -8,6 +7,7 @@ import { type DesiredObject, identityOf, keyOf, type KubeObject } from "../../..
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { desired, object } from "../../support/engine-objects.ts";
+import { applyGuarded } from "../../support/apply-guarded.ts";
 
 beforeEach(() =>
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "performance", "Date"] }),
@@ -67,7 +67,7 @@ async function up(
   const lease = { assertHeld: () => undefined } as unknown as Lease;
   const log = (line: string) => said.push(line);
   const told = { kubectl, lease, home: plainHome("dev"), timeoutSeconds: 300, log, applied };
-  const ended = applyPlan(plan, waves, {}, told).then(
+  const ended = applyGuarded(plan, told).then(
     () => "done",
     (error: unknown) => (error as Error).message,
   );

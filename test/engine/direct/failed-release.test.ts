@@ -3,9 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { PassThrough } from "node:stream";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { readServing, servingLine } from "../../../src/operations/releases/serving.ts";
 import type { Config } from "../../../src/config/parse.ts";
-import { applyPlan } from "../../../src/engine/direct/apply.ts";
 import type { Lease } from "../../../src/engine/inventory/lease.ts";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
 import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
@@ -19,6 +17,8 @@ import type { Session } from "../../../src/engine/session/session.ts";
 import { desired, object } from "../../support/engine-objects.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { shortenPauses } from "../../support/short-pauses.ts";
+import { applyGuarded } from "../../support/apply-guarded.ts";
+import { podsLine, readReadyPods } from "../../../src/operations/releases/ready-pods.ts";
 
 beforeEach(shortenPauses);
 
@@ -96,7 +96,7 @@ async function release(
   const pulumiUp = () => Promise.resolve({ failure: void after.forEach(roll) });
   const run =
     engine === "direct"
-      ? applyPlan(plan, waves, {}, settings)
+      ? applyGuarded(plan, settings)
       : supervise(settings as unknown as Session, checked as unknown as CheckedStack, pulumiUp);
   const end = await run.then(
     () => "deployed",
@@ -171,18 +171,18 @@ function servingOf(revisions: Record<string, string>) {
     }),
   );
   const config = { services: { web: {}, worker: {}, search: {} }, namespaces: { apps: "apps" } };
-  return readServing(new FakeCluster(pods).kubectl, config as unknown as Config);
+  return readReadyPods(new FakeCluster(pods).kubectl, config as unknown as Config);
 }
 
 test.each<[Record<string, string>, string]>([
-  [{ web: "a", worker: "a" }, "release 5 serves"],
-  [{ web: "a", worker: "b" }, "release 6 serves worker, release 5 serves web; undo it"],
-  [{ worker: "a" }, "nothing serves web, release 5 serves worker; undo it"],
-  [{ web: "crashing", worker: "a" }, "nothing serves web, release 5 serves worker; undo it"],
-  [{ web: "a", worker: "a", search: "crashing" }, "nothing serves search, release 5 serves web and worker; undo it"],
+  [{ web: "a", worker: "a" }, "old pods serve web and worker"],
+  [{ web: "a", worker: "b" }, "new pods serve worker, old pods serve web"],
+  [{ worker: "a" }, "nothing serves web, old pods serve worker"],
+  [{ web: "crashing", worker: "a" }, "nothing serves web, old pods serve worker"],
+  [{ web: "a", worker: "a", search: "crashing" }, "nothing serves search, old pods serve web and worker"],
 ])("after a failure, the pods %j mean: %s", async (pods, line) => {
   const [before, now] = await Promise.all([servingOf({ web: "a", worker: "a" }), servingOf(pods)]);
-  expect(before && now && servingLine(before, now, { old: 5, failed: 6 }, "undo it")).toBe(line);
+  expect(before && now && podsLine(before, now)).toBe(line);
 });
 
 test("a failed release is not blamed for a service that was down before it", async () => {
@@ -190,7 +190,7 @@ test("a failed release is not blamed for a service that was down before it", asy
     servingOf({ web: "a", worker: "a", search: "crashing" }),
     servingOf({ web: "a", worker: "crashing", search: "crashing" }),
   ]);
-  expect(before && now && servingLine(before, now, { old: 5, failed: 6 }, "undo it")).toBe(
-    "nothing serves worker, search was already down, release 5 serves web; undo it",
+  expect(before && now && podsLine(before, now)).toBe(
+    "nothing serves worker, search was already down, old pods serve web",
   );
 });

@@ -1,6 +1,5 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { applyPlan } from "../../../src/engine/direct/apply.ts";
 import { planChanges } from "../../../src/engine/planner/changes.ts";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
 import {
@@ -20,6 +19,7 @@ import { desired, object } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { applyGuarded } from "../../support/apply-guarded.ts";
 
 const home = plainHome("dev");
 const metadata = { labels: { "quorum.dev/stack": "dev" } };
@@ -79,7 +79,7 @@ async function up(before: KubeObject[], after: KubeObject[], targets: string[], 
     targets.map(readTarget),
   );
   const lease = { assertHeld: () => undefined } as unknown as Lease;
-  await applyPlan(plan, plan.waves, {}, { kubectl, lease, home, timeoutSeconds: 1, log: () => undefined });
+  await applyGuarded(plan, { kubectl, lease, home, timeoutSeconds: 1, log: () => undefined });
   const stored = cluster.objects.get(keyOf(inventoryIdentity(home.name)));
   const remembered = readInventory(stored as KubeObject).entries.map(({ name }) => name);
   return { lines: objectLines(plan), removed, remembered: remembered.sort() };

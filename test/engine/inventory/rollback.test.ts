@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { readGoodStates, referredFiles } from "../../../src/engine/kubernetes/last-good.ts";
+import { referredFiles } from "../../../src/engine/kubernetes/last-good.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
-import { waitOrRollBack } from "../../../src/engine/rollout/rollback.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { desired, object } from "../../support/engine-objects.ts";
 import type { RollbackWriter } from "../../../src/engine/rollout/rollback-writer.ts";
 import { directWriter } from "../../../src/engine/direct/direct-writer.ts";
 import { pulumiWriter } from "../../../src/engine/pulumi-cli/pulumi-writer.ts";
+import { RolloutGuard } from "../../../src/engine/rollout/rollout-guard.ts";
 
 beforeEach(() =>
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "performance", "Date"] }),
@@ -63,17 +63,26 @@ async function run(cluster: FakeCluster, before: KubeObject[], revert?: Rollback
   const changes = [expected, config({ a: "2" })].map((each) => ({
     ...{ desired: desired(each), action: "update" as const, fields: [], live: undefined, object: each },
   }));
-  const states = await readGoodStates(cluster.kubectl, before);
+  const planned = before.map((each) => ({
+    desired: desired(each),
+    action: "update" as const,
+    fields: [],
+    live: each,
+    object: each,
+  }));
   const live = [...cluster.objects.values()].filter(
     ({ kind }) => /Deployment|Set$/.test(kind) && kind !== "ReplicaSet",
   );
-  const ended = waitOrRollBack(live, {
-    kubectl: cluster.kubectl,
-    log: (line) => said.push(line),
-    timeoutSeconds: 300,
-    before: states,
-    writer: { ...directWriter(cluster.kubectl, changes, 300), ...(revert && { revert }) },
-  }).then(
+  const guard = await RolloutGuard.start(
+    { changes: planned, removals: [] },
+    {
+      kubectl: cluster.kubectl,
+      log: (line) => said.push(line),
+      timeoutSeconds: 300,
+      writer: { ...directWriter(cluster.kubectl, changes, 300), ...(revert && { revert }) },
+    },
+  );
+  const ended = guard.wait(live).then(
     () => "ready",
     (error: unknown) => (error as Error).message,
   );
@@ -111,7 +120,7 @@ describe("a workload with rollback enabled", () => {
     const before = workload({});
     const states = [before];
     const wait = run(cluster, states);
-    cluster.put(config({ a: "2" }));
+    setTimeout(() => cluster.put(config({ a: "2" })), 1);
     await wait;
     expect(cluster.writes[0]?.objects.map(({ kind, data }) => [kind, data])).toEqual([
       ["ConfigMap", { a: "1" }],

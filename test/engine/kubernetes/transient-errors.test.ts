@@ -1,7 +1,6 @@
 import { join } from "node:path";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
-import { waitOrRollBack } from "../../../src/engine/rollout/rollback.ts";
 import { identityOf } from "../../../src/engine/runtime/objects.ts";
 import { object } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
@@ -9,6 +8,7 @@ import { fakeProgram } from "../../support/fake-program.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { shortenPauses } from "../../support/short-pauses.ts";
 import { directWriter } from "../../../src/engine/direct/direct-writer.ts";
+import { RolloutGuard } from "../../../src/engine/rollout/rollout-guard.ts";
 
 beforeEach(shortenPauses);
 
@@ -45,10 +45,10 @@ describe("an API server that is down", () => {
       kubectl,
       log: vi.fn(),
       timeoutSeconds: 300,
-      before: new Map(),
       writer: directWriter(kubectl, [], 300),
     };
-    expect(await failureOf(() => waitOrRollBack([web], wait))).toMatch(/is unreachable .*\n.*nothing was rolled back/);
+    const guard = await RolloutGuard.start({ changes: [], removals: [] }, wait);
+    expect(await failureOf(() => guard.wait([web]))).toMatch(/is unreachable .*\n.*nothing was rolled back/);
   });
 
   test("is not assumed because of a rejected value", async () => {

@@ -1,0 +1,40 @@
+import type { KubeObject } from "../runtime/objects.ts";
+import type { PulumiConfig } from "../stack-file/read-stack.ts";
+
+/**
+ * The workloads that were changed and have not worked since, by key. Each has the status with which its first page answered before that
+ * change, or null if it gave no good answer.
+ */
+export type Unproven = Readonly<Record<string, number | null>>;
+
+/** What a run must know of the releases before it. */
+export interface ReleaseHistory {
+  /** Undefined if an earlier quorum has left a release undone, which may have changed any workload. */
+  readonly unproven: Unproven | undefined;
+  /** The `stillDown` of the latest release. */
+  readonly stillDown: readonly string[];
+  /** Whether a workload runs a build that the release which served last does not have, as after `dev`. */
+  readonly isUnreleased: (workload: KubeObject) => boolean;
+  /** Whether the run deploys the app of a release, and not that of a checkout. */
+  readonly restores: boolean;
+  /** Whether the run must bring back every workload, as after work on hosts. */
+  readonly needsAll: boolean;
+  /** Undefined if there is no release to which a failed run can return. */
+  readonly served: ServedRelease | undefined;
+}
+
+export interface ServedRelease {
+  /** The values with which the program declares its objects. @throws if it cannot be restored */
+  readonly config: () => Promise<PulumiConfig>;
+  /** The names of the services and jobs of this release, of all later ones, and of the run. */
+  readonly members: ReadonlySet<string>;
+}
+
+/** What a rollout has left in the cluster so far. */
+export interface RolloutRecord {
+  readonly unproven: Unproven;
+  /** Set once a failed run has returned to the release that served: how the app still differs from that. */
+  readonly exceptions: readonly string[] | undefined;
+  /** Set once a run that restores an app has written all of it: the workloads that were down before, and did not recover, by key. */
+  readonly stillDown: ReadonlyMap<string, KubeObject> | undefined;
+}

@@ -1,0 +1,69 @@
+import { isDeepStrictEqual } from "node:util";
+import { list } from "../../plan/util/index.ts";
+import { identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
+import { type FailedRun, memberOf, planRestore } from "./plan-restore.ts";
+import { removeBadPods, type RollbackSettings } from "./rollback.ts";
+import { deletedOf } from "../inventory/removals.ts";
+import { hasUnknown } from "../runtime/registration.ts";
+import { LiveObjects } from "../kubernetes/kubectl.ts";
+import { closeConnections, keepConnections } from "./old-connections.ts";
+import { servingKinds, specOf, templateOf } from "../kubernetes/live-fields.ts";
+
+/** The second part of an automatic rollback. */
+export interface RestoredApp {
+  /** The workloads that it has changed. */
+  readonly workloads: readonly KubeObject[];
+  /** The services and jobs that it has not restored. */
+  readonly held: ReadonlySet<string>;
+  /** How the app still differs from the release. */
+  readonly exceptions: readonly string[];
+  /** Deletes what the failed run has added, once the restored pods no longer need it. @returns further exceptions */
+  readonly cleanUp: () => Promise<string[]>;
+}
+
+/** Gives the app the objects of the release that served before a failed run. @throws if it cannot */
+export async function restoreApp(run: Omit<FailedRun, "live">, settings: RollbackSettings): Promise<RestoredApp> {
+  const { kubectl, writer } = settings;
+  const released = run.released.map(({ object }) => object);
+  const identities = [...released, ...run.plan.changes.map(({ object }) => object)].map(identityOf);
+  const wanted = [...identities, ...deletedOf(run.plan.removals)].filter((identity) => !hasUnknown(identity));
+  const live = new LiveObjects(await kubectl.get([...new Map(wanted.map((each) => [keyOf(each), each])).values()]));
+  const { applied, removed, held, claims } = planRestore({ ...run, live });
+  const remove = async (objects: readonly KubeObject[]) => (objects.length === 0 ? [] : writer.remove(objects));
+
+  settings.assertLease?.();
+  const changes = released.map((object) => ({ object, live: live.find(identityOf(object)) }));
+  await keepConnections(kubectl, changes, removed.map(identityOf));
+  const left = await remove(removed.filter(({ kind }) => activeKinds.has(kind)));
+  if (applied.length > 0) await writer.apply(applied);
+  const written = applied.filter(({ kind }) => servingKinds.has(kind)).map(identityOf);
+  const workloads: KubeObject[] = [];
+  for (const now of written.length === 0 ? [] : await kubectl.get(written)) {
+    const before = live.find(identityOf(now));
+    if (before !== undefined && isDeepStrictEqual(specOf(before), specOf(now))) continue;
+    workloads.push(now);
+    if (before !== undefined && !isDeepStrictEqual(templateOf(before), templateOf(now)))
+      await removeBadPods(kubectl, before);
+  }
+
+  const cleanUp = async (): Promise<string[]> => {
+    settings.assertLease?.();
+    const pods = await remove(removed.filter(({ kind }) => servingKinds.has(kind)));
+    const rest = await remove(removed.filter(({ kind }) => !servingKinds.has(kind) && !activeKinds.has(kind)));
+    // What stays may need the connections of either release.
+    if (held.size === 0) await closeConnections(released, settings);
+    const names = new Set([...left, ...pods, ...rest].map((object) => memberOf(object) || object.metadata.name));
+    return names.size === 0 ? [] : [`the new objects of ${list([...names])} stay, unused`];
+  };
+  return { workloads, held: new Set(held.keys()), exceptions: [...held.values(), ...claims], cleanUp };
+}
+
+/** Added objects of these kinds go first, as they would take requests, change replicas, or run the rejected code. */
+const activeKinds = new Set([
+  "Ingress",
+  "HTTPRoute",
+  "VirtualService",
+  "HorizontalPodAutoscaler",
+  "ScaledObject",
+  "CronJob",
+]);

@@ -1,0 +1,73 @@
+import { identityOf, keyOf, namespaceFlags } from "../runtime/objects.ts";
+import { podsOf, recentExit } from "../kubernetes/workload-pods.ts";
+import type { ObjectChange } from "../planner/changes.ts";
+import type { ReleaseHistory } from "./release-history.ts";
+import type { WatchSettings } from "../diagnosis/rollout-watch.ts";
+import { servingKinds, templateOf } from "../kubernetes/live-fields.ts";
+import { referredFiles } from "../kubernetes/last-good.ts";
+import { getPermitted } from "../kubernetes/read-objects.ts";
+import { readinessOf } from "../kubernetes/readiness.ts";
+import { subjectOf } from "../diagnosis/cause.ts";
+import { hasUnknown, unknown } from "../runtime/registration.ts";
+
+/** Which workloads a run answers for, by their keys. It is decided before the run changes any. */
+export interface RolloutScope {
+  /** Those whose spec or files it changes. */
+  readonly changed: ReadonlySet<string>;
+  /** Those that an unfinished run has changed, with their answer as in `Unproven`; undefined if that is not recorded. */
+  readonly inherited: ReadonlyMap<string, number | null | undefined>;
+  /** Those that must be ready before one of its changes. */
+  readonly needed: ReadonlySet<string>;
+  /** Those that are not ready now. */
+  readonly down: ReadonlySet<string>;
+}
+
+export async function readScope(
+  changes: readonly ObjectChange[],
+  history: ReleaseHistory | undefined,
+  { kubectl, services = new Map() }: WatchSettings,
+): Promise<RolloutScope> {
+  const workloads = changes.filter(({ object }) => servingKinds.has(object.kind));
+  const written = changes.filter(isChange);
+  const keys = new Set(written.map(({ desired }) => desired.key));
+  const keysOf = (some: readonly ObjectChange[]) => new Set(some.map(({ desired }) => desired.key));
+  const changed = workloads.filter(
+    ({ desired, object }) =>
+      keys.has(desired.key) ||
+      referredFiles(templateOf(object), object.metadata.namespace).some((file) => keys.has(keyOf(file))),
+  );
+
+  const existing = workloads.flatMap(({ live }) => live ?? []);
+  const isIdle = existing.length === 0 || changes.every(({ action }) => action === "same");
+  // A container that crashes is ready again after each restart.
+  const pods = isIdle ? [] : ((await getPermitted(kubectl, ["pods", ...namespaceFlags(existing)])) ?? []);
+  const down = keysOf(
+    workloads.filter(
+      ({ live }) => live && (!readinessOf(live).ready || recentExit(podsOf(live, pods), 0) !== undefined),
+    ),
+  );
+
+  const restores = history?.restores === true;
+  const inherited = workloads.flatMap(({ desired: { key }, live }): [string, number | null | undefined][] => {
+    // The way back must not depend on a part of the platform that a failed run has broken.
+    if (live === undefined || (restores && subjectOf(live, services).key === undefined)) return [];
+    if (history?.unproven === undefined) return down.has(key) ? [[key, null]] : [];
+    if (Object.hasOwn(history.unproven, key)) return [[key, history.unproven[key]]];
+    if (restores && changed.length === 0 && history.stillDown.includes(key)) return [[key, null]];
+    return history.isUnreleased(live) ? [[key, undefined]] : [];
+  });
+
+  // A restored app runs no job, and has run before. Only a Service must still not switch to pods that are down.
+  const dependents = written.filter(({ object: { kind } }) => (restores ? kind === "Service" : kind !== "CronJob"));
+  const urns = new Set(dependents.flatMap(({ desired }) => desired.dependencies));
+  const needed = workloads.filter(({ desired }) => history?.needsAll === true || urns.has(desired.urn));
+  return { changed: keysOf(changed), inherited: new Map(inherited), needed: keysOf(needed), down };
+}
+
+/** Labels and annotations restart nothing, and a value that only Pulumi knows may turn out to be the same. */
+function isChange({ action, object, fields, kubectlFields }: ObjectChange): boolean {
+  if (action === "create") return !hasUnknown(identityOf(object));
+  return (
+    kubectlFields?.areRemoved === true || fields.some(({ path, to }) => to !== unknown && !path.startsWith("metadata."))
+  );
+}

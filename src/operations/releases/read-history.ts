@@ -1,0 +1,54 @@
+import { attempt, mapOf } from "../../plan/util/index.ts";
+import type { Run } from "../stack/run.ts";
+import type { ReleaseHistory } from "../../engine/rollout/release-history.ts";
+import { openStackCluster } from "../stack/open-cluster.ts";
+import { listReleases, noneIfForbidden, withApps } from "../records/release-store.ts";
+import { hasServed, parseRelease, type Release } from "../records/release.ts";
+import { isRollback } from "../../config/rollback-run.ts";
+import type { PulumiConfig } from "../../engine/stack-file/read-stack.ts";
+import { imageLocation, unrecordedImages } from "../records/running-release.ts";
+
+/**
+ * Reads what a deployment must know of the releases before it.
+ *
+ * @param needsAll as in `ReleaseHistory`
+ * @returns undefined if the stack has no release that this account can read
+ */
+export async function readHistory(run: Run, needsAll: boolean): Promise<ReleaseHistory | undefined> {
+  const { stack, options } = run;
+  const { config, kubectl } = await openStackCluster(stack);
+  const id = { stack: stack.name, owner: config.owner ?? "" };
+  const stored = await listReleases(kubectl, id).catch(noneIfForbidden);
+  const releases = stored.flatMap((object) => attempt(() => parseRelease(object)) ?? []);
+  const [latest] = releases;
+  if (latest === undefined) return undefined;
+  const recent = releases.slice(0, releases.findIndex(hasServed) + 1);
+  const served = recent.at(-1);
+  const restores = isRollback(stack.values().values);
+  // A return would undo what `--target` has deployed on purpose, and with `--target` it cannot undo what other runs have left.
+  const mayReturn =
+    !(needsAll && restores) &&
+    recent.every(({ result }) => result !== "partial") &&
+    (options.targets === undefined || latest === served || latest.serving !== undefined);
+  const members = recent.flatMap(({ config: sections }) =>
+    Object.keys({
+      ...mapOf(sections["quorum:services"]),
+      ...mapOf(sections["quorum:jobs"]),
+      ...config.services,
+      ...config.jobs,
+    }),
+  );
+  const configOf = async (release: Release): Promise<PulumiConfig> => {
+    const [whole = release] = await withApps(kubectl, id, [release]);
+    return (await import("./restore-release.ts")).servedConfig(run, whole);
+  };
+  return {
+    unproven: latest.unproven ?? (latest.result === "deployed" ? {} : undefined),
+    stillDown: latest.stillDown ?? [],
+    isUnreleased: (workload) =>
+      served !== undefined && unrecordedImages([workload], imageLocation(config), served).length > 0,
+    restores,
+    needsAll,
+    served: served && mayReturn ? { members: new Set(members), config: () => configOf(served) } : undefined,
+  };
+}
