@@ -75,7 +75,8 @@ export async function findRunningStack(options: Options, timeoutSeconds?: number
   });
   const { latest, stored = [] } = deployed;
   if (files === undefined || latest?.outline === undefined) return { ...deployed, outline: (await check()).outline() };
-  const outline = latest.result === "deployed" ? latest.outline : withEarlier(latest.outline, stored.slice(1));
+  const isWhole = latest.result === "deployed" || latest.serving !== undefined;
+  const outline = isWhole ? latest.outline : withEarlier(latest.outline, stored.slice(1));
   if (isReleased(files, latest)) return { ...deployed, outline };
 
   const { mistake } = await check();

@@ -6,7 +6,7 @@ import { isMigration } from "../kubernetes/migrations.ts";
 import { getPermitted } from "../kubernetes/read-objects.ts";
 import { readinessOf } from "../kubernetes/readiness.ts";
 import { podsOf } from "../kubernetes/workload-pods.ts";
-import { identityOf, keyOf, type KubeObject, namespaceFlags } from "../runtime/objects.ts";
+import { keyOfObject, type KubeObject, namespaceFlags } from "../runtime/objects.ts";
 import { type Cause, type ServiceNamespaces, settingOf, subjectOf } from "./cause.ts";
 import { diagnose, type Diagnosis, diagnosisOf, linesOf } from "./diagnose.ts";
 import { Evidence } from "./evidence.ts";
@@ -174,5 +174,3 @@ const withoutLog = (cause: Cause): Cause => ({
   text: cause.text.replace(/; its last lines:$/, ""),
   quoted: [],
 });
-
-const keyOfObject = (object: KubeObject): string => keyOf(identityOf(object));

@@ -146,8 +146,9 @@ export async function findCopies(kubectl: Kubectl, objects: readonly KubeObject[
 export async function closeConnections(
   objects: readonly KubeObject[],
   { kubectl, log, timeoutSeconds }: Pick<WaitSettings, "kubectl" | "log" | "timeoutSeconds">,
+  stays: (copy: KubeObject) => boolean = () => false,
 ): Promise<void> {
-  const copies = await findCopies(kubectl, objects);
+  const copies = (await findCopies(kubectl, objects)).filter((copy) => !stays(copy));
   if (copies.length === 0) return;
   const ends = performance.now() + timeoutSeconds * 1000;
   // The timestamp is the end of the grace period. A pod on a node that is off stays for longer.

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { jobLabel } from "../../plan/jobs/index.ts";
 import { list, valueAt } from "../../plan/util/index.ts";
-import { describe, type DesiredObject, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
+import { describe, type DesiredObject, identityOf, keyOfObject, type KubeObject } from "../runtime/objects.ts";
 import { candidateOf, type ChangePlan, fillUnknowns, type ObjectChange } from "../planner/changes.ts";
 import { LiveObjects } from "../kubernetes/kubectl.ts";
 import { followsRelease, type GoodState, withContent } from "../kubernetes/last-good.ts";
@@ -70,12 +70,12 @@ export function planRestore(run: FailedRun): RestorePlan {
   ];
   const held = new Map(
     present.flatMap((object) => {
-      const key = keyOf(identityOf(object));
+      const key = keyOfObject(object);
       const reason = members.has(memberOf(object)) && holdReason(object, released.get(key), changes.get(key), run);
       return reason ? [[memberOf(object), reason] as const] : [];
     }),
   );
-  const claims = present.flatMap((object) => claimLine(object, released.get(keyOf(identityOf(object)))) ?? []);
+  const claims = present.flatMap((object) => claimLine(object, released.get(keyOfObject(object))) ?? []);
 
   const returns = ({ key, object, byUser }: DesiredObject): boolean => {
     if (byUser === true || lastingKinds.has(object.kind)) return false;
@@ -89,7 +89,7 @@ export function planRestore(run: FailedRun): RestorePlan {
     return differs && live.find(identityOf(object)) !== undefined;
   };
   const isAdded = (object: KubeObject): boolean => {
-    const key = keyOf(identityOf(object));
+    const key = keyOfObject(object);
     const { protect = false, retain = false } = changes.get(key)?.desired ?? {};
     return !(released.has(key) || protect || retain || lastingKinds.has(object.kind) || held.has(memberOf(object)));
   };
@@ -104,7 +104,7 @@ function holdReason(
   change: ObjectChange | undefined,
   { inherited, failed }: FailedRun,
 ): string | undefined {
-  const [key, name] = [keyOf(identityOf(now)), memberOf(now)];
+  const [key, name] = [keyOfObject(now), memberOf(now)];
   // It may still run, or be repeated by `job run`.
   if (now.kind === "Job") return readinessOf(now).ready ? undefined : `job ${name} keeps its new settings`;
   if (!servingKinds.has(now.kind)) return undefined;
@@ -137,7 +137,7 @@ function restoredObject(desired: DesiredObject, change: ObjectChange | undefined
     now === undefined && isWorkload ? claimUsers([object], knownImages()).flatMap((user) => user.mounts) : [];
   if (mounts.length > 0) throw new Error(`another workload may have the volumes of ${identity.name}`);
   const good = run.before.get(key);
-  const file = [...run.before.values()].flatMap(({ files }) => files).find((each) => keyOf(identityOf(each)) === key);
+  const file = [...run.before.values()].flatMap(({ files }) => files).find((each) => keyOfObject(each) === key);
   const known = good ? withTemplate(object, good.template) : file ? withContent(object, file) : object;
   const earlier = change?.live ?? now;
   const lost = unknownPaths(known).filter((path) => run.inherited.has(key) || valueAt(earlier, path) === undefined);

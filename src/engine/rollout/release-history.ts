@@ -33,8 +33,8 @@ export interface ServedRelease {
 /** What a rollout has left in the cluster so far. */
 export interface RolloutRecord {
   readonly unproven: Unproven;
-  /** Set once a failed run has returned to the release that served: how the app still differs from that. */
-  readonly exceptions: readonly string[] | undefined;
+  /** Set once a failed run has returned to the release that served: the services and jobs that have not, and all differences in words. */
+  readonly returned: { readonly held: ReadonlySet<string>; readonly exceptions: readonly string[] } | undefined;
   /** Set once a run that restores an app has written all of it: the workloads that were down before, and did not recover, by key. */
   readonly stillDown: ReadonlyMap<string, KubeObject> | undefined;
 }

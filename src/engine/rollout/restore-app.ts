@@ -1,5 +1,6 @@
+import { basename } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { list } from "../../plan/util/index.ts";
+import { list, stringsIn } from "../../plan/util/index.ts";
 import { identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
 import { type FailedRun, memberOf, planRestore } from "./plan-restore.ts";
 import { removeBadPods, type RollbackSettings } from "./rollback.ts";
@@ -50,8 +51,10 @@ export async function restoreApp(run: Omit<FailedRun, "live">, settings: Rollbac
     settings.assertLease?.();
     const pods = await remove(removed.filter(({ kind }) => servingKinds.has(kind)));
     const rest = await remove(removed.filter(({ kind }) => !servingKinds.has(kind) && !activeKinds.has(kind)));
-    // What stays may need the connections of either release.
-    if (held.size === 0) await closeConnections(released, settings);
+    // What stays may need the connections of either release. A policy names it by a label, or at the end of its identity in the mesh.
+    await closeConnections(released, settings, (copy) =>
+      stringsIn(specOf(copy)).some(({ text }) => held.has(basename(text))),
+    );
     const names = new Set([...left, ...pods, ...rest].map((object) => memberOf(object) || object.metadata.name));
     return names.size === 0 ? [] : [`the new objects of ${list([...names])} stay, unused`];
   };

@@ -3,7 +3,7 @@ import { claimUsers } from "../../plan/workloads/index.ts";
 import { type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
 import { contentOf, followsRelease, type GoodState, rollsBack, servingTemplate } from "../kubernetes/last-good.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
-import { type WaitSettings, waitUntilReady } from "./wait.ts";
+import { retryAdvice, type WaitSettings, waitUntilReady } from "./wait.ts";
 import { type LivePodTemplate, templateOf, statusOf } from "../kubernetes/live-fields.ts";
 import type { RollbackWriter } from "./rollback-writer.ts";
 import { Interrupted } from "../../system/errors.ts";
@@ -62,7 +62,7 @@ export function awaitReverted(
   return waitUntilReady([workload], settings).then(
     () => ({
       isReady: true,
-      line: `${nameOf(workload)} was rolled back to ${revision} and is ready; the change is not deployed, so fix it and run up again`,
+      line: `${nameOf(workload)} was rolled back to ${revision} and is ready; the change is not deployed, so fix it and ${retryAdvice(settings.restores)}`,
     }),
     (error: unknown) => ({ isReady: false, line: failureLine(workload, error) }),
   );

@@ -1,39 +1,26 @@
 import { isDeepStrictEqual } from "node:util";
 import { list, withoutKeys } from "../../plan/util/index.ts";
-import { type DesiredObject, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
+import { identityOf, keyOfObject, type KubeObject } from "../runtime/objects.ts";
 import { NotReadyError, type WaitSettings, waitUntilReady } from "./wait.ts";
-import type { RollbackWriter } from "./rollback-writer.ts";
 import type { VisitorRequest } from "../diagnosis/visitor-requests.ts";
-import type { ReleaseHistory, RolloutRecord, Unproven } from "./release-history.ts";
-import type { PulumiConfig } from "../stack-file/read-stack.ts";
+import type { RolloutRecord, Unproven } from "./release-history.ts";
 import type { Session } from "../session/session.ts";
 import type { KubectlTarget } from "../../system/kubectl.ts";
 import { planWaves } from "../runtime/waves.ts";
 import { evaluateObjects } from "../session/evaluate-objects.ts";
-import { type FailedRun, memberOf } from "./plan-restore.ts";
-import { readScope, type RolloutScope } from "./rollout-scope.ts";
-import { awaitReverted, revertWorkloads, type RollbackSettings } from "./rollback.ts";
+import type { FailedRun } from "./plan-restore.ts";
+import { readScope, type RolloutScope, wasDown } from "./rollout-scope.ts";
 import { followsRelease, readGoodStates, rollsBack } from "../kubernetes/last-good.ts";
 import { AnswerWatch } from "./answers.ts";
 import { LiveObjects } from "../kubernetes/kubectl.ts";
-import { servingKinds, templateOf } from "../kubernetes/live-fields.ts";
+import { templateOf } from "../kubernetes/live-fields.ts";
 import { readinessOf } from "../kubernetes/readiness.ts";
 import { NoResponseError } from "../../system/kubectl-errors.ts";
-import { Interrupted } from "../../system/errors.ts";
-import { maskSecrets } from "../../system/secret-values.ts";
-import { restoreApp, type RestoredApp } from "./restore-app.ts";
-import { deletedOf } from "../inventory/removals.ts";
+import { undoRun, type UndoSettings } from "./undo-run.ts";
 
-export interface GuardSettings extends WaitSettings {
-  readonly writer: RollbackWriter;
+export interface GuardSettings extends Omit<UndoSettings, "before"> {
   /** @default no pod is asked */
   readonly visitors?: readonly VisitorRequest[] | undefined;
-  /** @default every workload must become ready, and only templates and files are rolled back */
-  readonly history?: ReleaseHistory | undefined;
-  /** Runs the program with other values, and changes nothing. */
-  readonly render?: (config: PulumiConfig) => Promise<readonly DesiredObject[]>;
-  /** Whether the plan has only the objects of `--target`. @default false */
-  readonly isTargeted?: boolean;
 }
 
 /** The settings that are the same for every engine. */
@@ -53,21 +40,19 @@ export function guardSettings(
 /** How long a workload that was already down may take to start, as after a reboot, unless its cause shows earlier. */
 const patienceSeconds = 60;
 
-const keyOfObject = (object: KubeObject): string => keyOf(identityOf(object));
-
 /** Decides for every engine whether a run has succeeded, and rolls it back if it has not. */
 export class RolloutGuard implements RolloutRecord {
   unproven: Unproven;
-  exceptions: RolloutRecord["exceptions"];
+  returned: RolloutRecord["returned"];
   stillDown: RolloutRecord["stillDown"];
   readonly #plan: FailedRun["plan"];
   readonly #scope: RolloutScope;
-  readonly #settings: GuardSettings & RollbackSettings;
+  readonly #settings: UndoSettings;
   readonly #changed = new Set<string>();
   /** The failures of workloads that were down before a run that restores an app. They end it only once all of it is written. */
   readonly #deferred: NotReadyError[] = [];
 
-  private constructor(plan: FailedRun["plan"], scope: RolloutScope, settings: GuardSettings & RollbackSettings) {
+  private constructor(plan: FailedRun["plan"], scope: RolloutScope, settings: UndoSettings) {
     [this.#plan, this.#scope, this.#settings] = [plan, scope, settings];
     const inherited = [...scope.inherited].flatMap(([key, status]) =>
       status === undefined ? [] : [[key, status] as const],
@@ -96,7 +81,7 @@ export class RolloutGuard implements RolloutRecord {
       ),
     ]);
     const others = changes.map(({ object }) => identityOf(object));
-    return new RolloutGuard(plan, scope, { others, ...settings, before, answers });
+    return new RolloutGuard(plan, scope, { others, ...settings, before, answers, restores: history?.restores });
   }
 
   #noteChange(key: string): void {
@@ -144,8 +129,8 @@ export class RolloutGuard implements RolloutRecord {
           `${error.message}\nthe rollout continues, and nothing was rolled back; the next up waits for it, and rolls back what has failed`,
         );
       if (!(error instanceof NotReadyError)) throw error;
-      const wasDown = error.objects.map(keyOfObject).every((key) => down.has(key) && !needed.has(key));
-      if (!wasDown || this.#settings.history?.restores !== true)
+      const isOld = error.objects.map(keyOfObject).every((key) => down.has(key) && !needed.has(key));
+      if (!isOld || this.#settings.history?.restores !== true)
         throw new NotReadyError([error.message, ...(await this.rollBack(error.objects))].join("\n"), error.objects);
       this.#deferred.push(error);
       await this.wait(awaited, more);
@@ -173,71 +158,19 @@ export class RolloutGuard implements RolloutRecord {
     throw new NotReadyError([...causes, `${wereDown(failed)}, so nothing is undone`].join("\n"), failed);
   }
 
-  /** Reverts the failed workloads at once, and then returns to the release that served. @returns lines for the user */
+  /** @returns lines for the user */
   async rollBack(failed: readonly KubeObject[]): Promise<string[]> {
-    const settings = { ...this.#settings, answers: undefined };
-    const { down, inherited } = this.#scope;
-    const wasDown = (object: KubeObject) => down.has(keyOfObject(object)) && !inherited.has(keyOfObject(object));
-    const reverted = await revertWorkloads(failed, settings);
-    const lines = [...reverted.refusals];
-    const report = (error: unknown): undefined => {
-      if (!(error instanceof Error) || error instanceof Interrupted) throw error;
-      lines.push(maskSecrets(`the app's other objects could not be rolled back: ${error.message}`));
-    };
-    const restored = await this.#restore(failed, settings).catch(report);
-    const later = (restored?.workloads ?? []).map((workload) => ({ workload, revision: "the release before" }));
-    const returned = new Map([...later, ...reverted.workloads].map((each) => [keyOfObject(each.workload), each]));
-    const unready: KubeObject[] = [];
-    for (const [key, each] of returned) {
-      const result = wasDown(each.workload) ? undefined : await awaitReverted(each, settings);
-      if (result !== undefined) lines.push(result.line);
-      if (result?.isReady === false) unready.push(each.workload);
-      else if (!inherited.has(key)) this.unproven = withoutKeys(this.unproven, key);
-    }
-    const already = failed.filter(wasDown);
-    if (already.length > 0 && settings.history?.restores === false)
-      lines.push(`${wereDown(already)}; to deploy only other services: npx quorum up --target Deployment/NAME`);
-    const left = await restored?.cleanUp().catch(report);
-    if (restored !== undefined && left !== undefined)
-      await this.#settle(failed, unready, { ...restored, exceptions: [...restored.exceptions, ...left] }).catch(report);
-    return lines;
-  }
-
-  /** @returns undefined if there is no release to return to, or if no workload asks for that, as before edition 4 */
-  async #restore(failed: readonly KubeObject[], settings: RollbackSettings): Promise<RestoredApp | undefined> {
-    const { history: { served } = {}, render, isTargeted = false, before } = this.#settings;
-    const plan = this.#plan;
-    if (!served || !render || !plan.changes.some(({ object }) => followsRelease(object))) return undefined;
-    const released = await render(await served.config());
-    const keys = { inherited: new Set(this.#scope.inherited.keys()), failed: new Set(failed.map(keyOfObject)) };
-    return restoreApp({ plan, isTargeted, released, members: served.members, before, ...keys }, settings);
-  }
-
-  /** Records what a restored app still has of the failed run. A workload that is as it was when it failed has not been repaired. */
-  async #settle(
-    failed: readonly KubeObject[],
-    unready: readonly KubeObject[],
-    { held, exceptions }: RestoredApp,
-  ): Promise<void> {
-    const { kubectl, history } = this.#settings;
-    const { changes, removals } = this.#plan;
-    const workloads = [...changes.map(({ object }) => identityOf(object)), ...deletedOf(removals)];
-    const now = await kubectl.get(workloads.filter(({ kind }) => servingKinds.has(kind)));
-    const [atFailure, stuck] = [new LiveObjects(failed), new Set(unready.map(keyOfObject))];
-    const isSame = (object: KubeObject) =>
-      isDeepStrictEqual(object["spec"], atFailure.find(identityOf(object))?.["spec"]);
-    const isApp = (object: KubeObject) => history?.served?.members.has(memberOf(object)) === true;
-    const open = new Set(
-      now.filter((object) => !isApp(object) || held.has(memberOf(object)) || isSame(object)).map(keyOfObject),
+    const run = { plan: this.#plan, scope: this.#scope, unproven: this.unproven, failed };
+    const { lines, unproven, returned } = await undoRun(run, { ...this.#settings, answers: undefined });
+    [this.unproven, this.returned] = [unproven, returned];
+    const already = failed.filter((object) => wasDown(this.#scope, object));
+    const others = this.#plan.changes.filter(
+      ({ desired: { key } }) => this.#changed.has(key) && !this.#scope.down.has(key),
     );
-    this.unproven = Object.fromEntries(Object.entries(this.unproven).filter(([key]) => open.has(key)));
-    const isDown = (object: KubeObject) => {
-      const key = keyOfObject(object);
-      const isKnown = stuck.has(key) || this.#scope.down.has(key) || isSame(object);
-      return (isKnown && !readinessOf(object).ready) || (isSame(object) && key in this.unproven);
-    };
-    const down = now.filter((object) => isApp(object) && isDown(object));
-    this.exceptions = [...exceptions, ...down.map(({ metadata }) => `${metadata.name} does not work`)];
+    if (already.length < failed.length || others.length === 0 || this.#settings.history?.restores !== false)
+      return lines;
+    const targets = others.map(({ object }) => `--target ${object.kind}/${object.metadata.name}`).join(" ");
+    return [...lines, `${wereDown(already)}; to deploy only the others, add to npx quorum up: ${targets}`];
   }
 }
 

@@ -1,4 +1,4 @@
-import { identityOf, keyOf, namespaceFlags } from "../runtime/objects.ts";
+import { identityOf, keyOf, keyOfObject, type KubeObject, namespaceFlags } from "../runtime/objects.ts";
 import { podsOf, recentExit } from "../kubernetes/workload-pods.ts";
 import type { ObjectChange } from "../planner/changes.ts";
 import type { ReleaseHistory } from "./release-history.ts";
@@ -21,6 +21,10 @@ export interface RolloutScope {
   /** Those that are not ready now. */
   readonly down: ReadonlySet<string>;
 }
+
+/** Whether a workload was down before the run, and no unfinished one is the cause. */
+export const wasDown = ({ down, inherited }: RolloutScope, workload: KubeObject): boolean =>
+  down.has(keyOfObject(workload)) && !inherited.has(keyOfObject(workload));
 
 export async function readScope(
   changes: readonly ObjectChange[],

@@ -33,6 +33,8 @@ export interface WaitSettings extends WatchSettings {
   readonly hasTimeout?: boolean | undefined;
   /** Whether the command has no `--timeout`, as is the case for Pulumi's own. @default false */
   readonly lacksTimeoutOption?: boolean | undefined;
+  /** Whether the run deploys an earlier release, which `up` would replace with the checkout. @default false */
+  readonly restores?: boolean | undefined;
   /** Gets the diagnoses of all unready workloads, every few seconds. @default each new cause is logged */
   readonly onDiagnoses?: ((state: Pick<RolloutState, "diagnoses" | "news">) => void) | undefined;
   /** Throws if this run no longer holds the stack's lease. */
@@ -61,6 +63,9 @@ export class NotReadyError extends Error {
     this.objects = objects;
   }
 }
+
+export const retryAdvice = (restores: boolean | undefined): string =>
+  restores === true ? "try again" : "run up again";
 
 const podLookSeconds = 3;
 
@@ -246,7 +251,14 @@ async function notReady(
   pending: readonly Pending[],
   stuck: readonly Pending[],
   diagnoses: readonly Diagnosis[],
-  { kubectl, timeoutSeconds, services = new Map(), failsFast = false, lacksTimeoutOption = false }: WaitSettings,
+  {
+    kubectl,
+    timeoutSeconds,
+    services = new Map(),
+    failsFast = false,
+    lacksTimeoutOption = false,
+    restores,
+  }: WaitSettings,
 ): Promise<NotReadyError> {
   const failed = stuck.length > 0 ? stuck : pending;
   const evidence = new Evidence(kubectl);
@@ -265,8 +277,8 @@ async function notReady(
   const jobs = stuck.map(({ object }) => subjectOf(object, services)).filter(({ key }) => key?.startsWith("jobs."));
   const lines = [
     stuck.length === 0
-      ? `not ready after ${timeoutSeconds} s; fix the cause${lacksTimeoutOption ? "" : ", or increase --timeout,"} and run up again:`
-      : `${list(names)} ${names.length === jobs.length ? "failed" : `${names.length === 1 ? "does" : "do"} not become ready`}${failsFast ? "" : "; fix the cause and run up again"}:`,
+      ? `not ready after ${timeoutSeconds} s; fix the cause${lacksTimeoutOption ? "" : ", or increase --timeout,"} and ${retryAdvice(restores)}:`
+      : `${list(names)} ${names.length === jobs.length ? "failed" : `${names.length === 1 ? "does" : "do"} not become ready`}${failsFast ? "" : `; fix the cause and ${retryAdvice(restores)}`}:`,
     ...diagnoses.flatMap(({ lines }) => lines),
     ...(await Promise.all(others)),
     ...jobs.map(({ name }) => `to repeat ${name} without a change: npx quorum job run ${name}`),

@@ -87,6 +87,8 @@ export function identityOf(object: KubeObject): ObjectIdentity {
   return { apiVersion, kind, namespace: metadata.namespace, name: metadata.name };
 }
 
+export const keyOfObject = (object: KubeObject): string => keyOf(identityOf(object));
+
 /** An object's name in a message: `apps/v1 Deployment apps/metricsdemo`. */
 export function describe({ apiVersion, kind, namespace, name }: ObjectIdentity): string {
   return `${apiVersion} ${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`;

@@ -200,19 +200,26 @@ async function finishRelease(
 }
 
 /** Which release the app has after a failed one, if that is certain. */
-function outcomeOf({ release, earlier, record }: Started): Pick<Release, "serving" | "stillDown"> {
+function outcomeOf({ release, earlier, record }: Started): Pick<Release, "serving" | "stillDown" | "outline"> {
   const served = earlier.flatMap((object) => attempt(() => parseRelease(object)) ?? []).find(hasServed);
   if (served === undefined) return {};
   const number = served.serving?.number ?? served.number;
-  const { stillDown, exceptions } = record ?? {};
+  const { stillDown, returned } = record ?? {};
   if (stillDown !== undefined) {
     const down = [...stillDown.values()].map(({ metadata }) => `${metadata.name} does not work`);
     return { stillDown: [...stillDown.keys()], serving: { number: release.rollbackTo ?? number, exceptions: down } };
   }
-  if (exceptions === undefined) return {};
+  if (returned === undefined) return {};
   const sections = new Set(otherChanges(served.config, release.config).map((key) => `quorum:${key.split(".")[0]}`));
   const others = sections.size === 0 ? [] : [`the changes of ${list([...sections])} are not undone`];
-  return { serving: { number, exceptions: [...exceptions, ...others] } };
+  // Commands such as `status` take the services and jobs from the latest release.
+  const { members = [] } = served.outline ?? release.outline ?? {};
+  const held = release.outline?.members.filter(({ name }) => returned.held.has(name)) ?? [];
+  const running = new Map([...members, ...held].map((member) => [`${member.kind} ${member.name}`, member]));
+  return {
+    serving: { number, exceptions: [...returned.exceptions, ...others] },
+    outline: release.outline && { ...(served.outline ?? release.outline), members: [...running.values()] },
+  };
 }
 
 /** Says what serves now, or else how to undo the release. */

@@ -1,0 +1,108 @@
+import { isDeepStrictEqual } from "node:util";
+import { withoutKeys } from "../../plan/util/index.ts";
+import { type DesiredObject, identityOf, keyOfObject, type KubeObject } from "../runtime/objects.ts";
+import { awaitReverted, revertWorkloads, type RollbackSettings } from "./rollback.ts";
+import type { ReleaseHistory, RolloutRecord, Unproven } from "./release-history.ts";
+import type { PulumiConfig } from "../stack-file/read-stack.ts";
+import { type FailedRun, memberOf } from "./plan-restore.ts";
+import { type RolloutScope, wasDown } from "./rollout-scope.ts";
+import { Interrupted } from "../../system/errors.ts";
+import { maskSecrets } from "../../system/secret-values.ts";
+import { restoreApp, type RestoredApp } from "./restore-app.ts";
+import { followsRelease } from "../kubernetes/last-good.ts";
+import { deletedOf } from "../inventory/removals.ts";
+import { servingKinds } from "../kubernetes/live-fields.ts";
+import { LiveObjects } from "../kubernetes/kubectl.ts";
+import { readinessOf } from "../kubernetes/readiness.ts";
+
+export interface UndoSettings extends RollbackSettings {
+  /** @default every workload must become ready, and only templates and files are rolled back */
+  readonly history?: ReleaseHistory | undefined;
+  /** Runs the program with other values, and changes nothing. */
+  readonly render?: (config: PulumiConfig) => Promise<readonly DesiredObject[]>;
+  /** Whether the plan has only the objects of `--target`. @default false */
+  readonly isTargeted?: boolean;
+}
+
+interface Failure {
+  readonly plan: FailedRun["plan"];
+  readonly scope: RolloutScope;
+  readonly unproven: Unproven;
+  /** The objects that have failed the run, as they were then. */
+  readonly failed: readonly KubeObject[];
+}
+
+type Outcome = Pick<RolloutRecord, "unproven" | "returned">;
+
+/** The automatic rollback: it reverts the failed workloads at once, and then returns to the release that served. */
+export async function undoRun(run: Failure, settings: UndoSettings): Promise<Outcome & { readonly lines: string[] }> {
+  const reverted = await revertWorkloads(run.failed, settings);
+  const lines = [...reverted.refusals];
+  const report = (error: unknown): undefined => {
+    if (!(error instanceof Error) || error instanceof Interrupted) throw error;
+    lines.push(maskSecrets(`the app's other objects could not be rolled back: ${error.message}`));
+  };
+  const restored = await restoreServed(run, settings).catch(report);
+  const later = (restored?.workloads ?? []).map((workload) => ({ workload, revision: "the release before" }));
+  const workloads = new Map([...later, ...reverted.workloads].map((each) => [keyOfObject(each.workload), each]));
+  const stuck = new Set<string>();
+  for (const [key, each] of workloads) {
+    if (wasDown(run.scope, each.workload)) continue;
+    const { line, isReady } = await awaitReverted(each, settings);
+    lines.push(line);
+    if (!isReady) stuck.add(key);
+  }
+  const repaired = [...workloads.keys()].filter((key) => !stuck.has(key) && !run.scope.inherited.has(key));
+  const unproven = withoutKeys(run.unproven, ...repaired);
+  const outcome = restored && (await settle({ ...run, unproven }, restored, stuck, settings).catch(report));
+  return { lines, unproven, returned: undefined, ...outcome };
+}
+
+/** @returns undefined if there is no release to return to, or if no workload asks for that, as before edition 4 */
+async function restoreServed(
+  { plan, scope, failed }: Failure,
+  settings: UndoSettings,
+): Promise<RestoredApp | undefined> {
+  const { history: { served } = {}, render, isTargeted = false, before } = settings;
+  if (!served || !render || !plan.changes.some(({ object }) => followsRelease(object))) return undefined;
+  const released = await render(await served.config());
+  const keys = { inherited: new Set(scope.inherited.keys()), failed: new Set(failed.map(keyOfObject)) };
+  return restoreApp({ plan, isTargeted, released, members: served.members, before, ...keys }, settings);
+}
+
+/**
+ * Finds what a restored app still has of the failed run.
+ *
+ * @param stuck the keys of the workloads that have not become ready after their rollback
+ */
+async function settle(
+  { plan, scope, unproven, failed }: Failure,
+  { held, exceptions, cleanUp }: RestoredApp,
+  stuck: ReadonlySet<string>,
+  { kubectl, history }: UndoSettings,
+): Promise<Outcome> {
+  const left = await cleanUp();
+  const objects = [...plan.changes.map(({ object }) => identityOf(object)), ...deletedOf(plan.removals)];
+  const workloads = await kubectl.get(objects.filter(({ kind }) => servingKinds.has(kind)));
+  const atFailure = new LiveObjects(failed);
+  const isUnrepaired = (object: KubeObject) =>
+    isDeepStrictEqual(object["spec"], atFailure.find(identityOf(object))?.["spec"]);
+  const isApp = (object: KubeObject) => history?.served?.members.has(memberOf(object)) === true;
+  const open = workloads
+    .filter((object) => !isApp(object) || held.has(memberOf(object)) || isUnrepaired(object))
+    .map(keyOfObject);
+  const isBroken = (object: KubeObject) => {
+    const key = keyOfObject(object);
+    // A ready pod may answer only with errors.
+    if (readinessOf(object).ready) return isUnrepaired(object) && key in unproven;
+    return stuck.has(key) || scope.down.has(key) || isUnrepaired(object);
+  };
+  const broken = workloads.filter(isApp).filter(isBroken);
+  return {
+    unproven: Object.fromEntries(Object.entries(unproven).filter(([key]) => open.includes(key))),
+    returned: {
+      held,
+      exceptions: [...exceptions, ...left, ...broken.map(({ metadata }) => `${metadata.name} does not work`)],
+    },
+  };
+}

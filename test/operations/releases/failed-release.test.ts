@@ -1,0 +1,158 @@
+// The model of test/model has one edition, no platform and no targets. These cases have them.
+import { expect, test } from "vitest";
+import { withoutKeys } from "../../../src/plan/util/index.ts";
+import { installedCopy } from "../../support/installed-copy.ts";
+import { RunningCluster } from "../../support/running-cluster/running-cluster.ts";
+
+const runInClone = installedCopy();
+const image = `127.0.0.1:1/app:1@sha256:${"a".repeat(64)}`;
+const web = (env: object = {}, more: object = {}) => ({
+  image,
+  port: 8080,
+  probes: "/healthz",
+  expose: { port: 8412 },
+  env,
+  ...more,
+});
+const worker = (env: object = {}) => ({ image, port: 8080, env });
+const crash = { CRASH: "1" };
+
+async function deployed(first: object, sections: object = {}) {
+  const cluster = await RunningCluster.start();
+  const run = async (line: string, code: number, services = first, more: object = {}, files = {}): Promise<string> => {
+    const stack = {
+      ...{ edition: 4, platform: "shared", controlPlane: { mode: "existing", context: "fake" }, services },
+      ...{ monitoring: { prometheus: { enabled: false } }, ...sections, ...more },
+    };
+    const result = await runInClone(`${line} --stack qa`, { "Pulumi.qa.yaml": stack, ...files });
+    expect(result.code, result.text).toBe(code);
+    cluster.settle();
+    return result.text;
+  };
+  /** The content of all objects that the program declares, by kind and name. */
+  const objects = () =>
+    Object.fromEntries(
+      [...cluster.store.objects.values()]
+        .filter(({ kind, metadata }) => metadata.labels?.["quorum.dev/stack"] && !/^(Pod|ReplicaSet|Job)$/.test(kind))
+        .filter(({ metadata }) => metadata.namespace !== "quorum-system")
+        .map((object) => [
+          `${object.kind}/${object.metadata.namespace}/${object.metadata.name}`,
+          withoutKeys(object, "metadata", "status"),
+        ]),
+    );
+  /** Makes the pods of a service crash, whatever their release. */
+  const damage = (app: string) => {
+    cluster.crashes = ({ env }, pod) => Boolean(env["CRASH"]) || pod.metadata.labels?.["app"] === app;
+    cluster.settle();
+  };
+  await run("up", 0);
+  return { cluster, run, objects, damage };
+}
+
+test("alerts, quotas and autoscalers return with the app, and status lists the services that run", async () => {
+  const scaled = { ...worker(), autoscale: { minReplicas: 1, maxReplicas: 3 } };
+  const monitoring = { prometheus: { enabled: true }, dashboards: { enabled: false } };
+  const { run, objects } = await deployed({ web: web(), worker: scaled }, { monitoring });
+  const before = objects();
+  expect(Object.keys(before)).toContain("ConfigMap/monitoring/prometheus-rules");
+  const bad = { web: web(crash, { port: 3000, scrape: true, calls: ["api"] }), api: { ...scaled, scrape: true } };
+  expect(await run("up", 1, bad)).toMatch(/^release 2 failed; release 1 serves$/m);
+  expect(objects()).toEqual(before);
+  const status = JSON.parse((await run("status --json", 0, bad)).replace(/^stack .*/m, "")) as object;
+  expect(status).toMatchObject({
+    serving: { number: 1, exceptions: [] },
+    workloads: [{ name: "web" }, { name: "worker" }],
+  });
+});
+
+test("before edition 4, only the service that asks for it returns, so no release is said to serve", async () => {
+  const { run, objects } = await deployed({ web: web({}, { rollback: true }), worker: worker() }, { edition: 3 });
+  const before = objects();
+  const bad = { web: web(crash, { rollback: true, port: 3000 }), worker: worker({ V: "2" }) };
+  expect(await run("up", 1, bad)).toContain(
+    "release 2 failed; new pods serve worker, old pods serve web; to undo it: npx quorum rollback",
+  );
+  expect(await run("status", 0, bad)).toContain("the app may be a mix of releases");
+  await run("rollback", 0, bad);
+  expect(objects()).toEqual(before);
+});
+
+test("a hotfix that also changes a broken worker names its targets, and a later failure keeps what they deployed", async () => {
+  const { run, objects, damage } = await deployed({ web: web(), worker: worker() });
+  damage("worker");
+  const fixed = { web: web({ V: "2" }), worker: worker({ V: "2" }) };
+  const [, targets] = /worker was already down; .*: (--target .*)/.exec(await run("up", 1, fixed)) ?? [];
+  await run(`up ${targets}`, 0, fixed);
+  const hotfix = objects()["Deployment/apps/web"];
+  expect(JSON.stringify(hotfix)).toContain('{"name":"V","value":"2"}');
+  expect(await run("up", 1, { web: web(crash), worker: worker() })).not.toMatch(/release \d serves/);
+  expect(objects()["Deployment/apps/web"]).toEqual(hotfix);
+});
+
+test("a rollback stays although a worker that it changes is still down, and later failures return to it", async () => {
+  const { run, objects, damage } = await deployed({ web: web(), worker: worker() });
+  const first = objects();
+  await run("up", 0, { web: web({ V: "2" }), worker: worker({ V: "2" }) });
+  damage("worker");
+  for (const line of ["rollback", "rollback", "up"]) {
+    const text = await run(line, 1, { web: web(crash), worker: worker() });
+    expect(text).toContain("failed; release 1 serves, except that worker does not work");
+    expect(text.includes("run up again")).toBe(line === "up");
+    expect(objects()).toEqual(first);
+  }
+  expect(await run("rollback", 0)).toContain("warning: worker was already down");
+  expect(objects()).toEqual(first);
+});
+
+test("a failed run with a target changes no other service", async () => {
+  const { run, objects } = await deployed({ web: web(), worker: worker() });
+  const before = objects();
+  const bad = { web: web(crash, { replicas: 2 }), api: worker() };
+  expect(await run("up --target Deployment/web", 1, bad)).toMatch(/failed; release 1 serves$/m);
+  expect(objects()).toEqual(before);
+});
+
+test("a manifest that fails does so again when it is repeated, although it records no release", async () => {
+  const { run } = await deployed({ web: web() });
+  const manifest = (value: string) => {
+    const labels = { app: "legacy" };
+    const template = {
+      metadata: { labels },
+      spec: { containers: [{ name: "legacy", image, env: [{ name: "CRASH", value }] }] },
+    };
+    const spec = { selector: { matchLabels: labels }, template };
+    return {
+      "legacy.yaml": JSON.stringify({ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "legacy" }, spec }),
+    };
+  };
+  const sections = { manifests: { legacy: { files: ["legacy.yaml"] } } };
+  for (const [value, code] of [
+    ["", 0],
+    ["1", 1],
+    ["1", 1],
+    ["", 0],
+  ] as const)
+    await run("up", code, undefined, sections, manifest(value));
+});
+
+test("after a failed release of an earlier quorum, every workload that is down counts as its fault", async () => {
+  const { cluster, run } = await deployed({ web: web() }, { edition: 3 });
+  await run("up", 1, { web: web(crash) });
+  const stored = cluster.store.list("ConfigMap").find(({ metadata }) => /^quorum-release-.*\.2$/.test(metadata.name));
+  const data = stored?.["data"] as Record<string, string>;
+  data["release.json"] = JSON.stringify(
+    withoutKeys(JSON.parse(data["release.json"] ?? "") as Record<string, unknown>, "unproven"),
+  );
+  await run("up", 1, { web: web(crash) });
+  await run("rollback", 0);
+});
+
+test("a 503 fails a release without a health check, and passes once the advised one is set", async () => {
+  const { run } = await deployed({ web: web({}, { probes: undefined }) });
+  const closed = { STATUS: "503" };
+  expect(await run("up", 1, { web: web(closed, { probes: undefined }) })).toContain(
+    "For maintenance, set quorum:services.web.probes",
+  );
+  expect(await run("up", 0, { web: web(closed) })).toContain("warning: the new pods of web answer GET / with 503");
+  await run("rollback", 0);
+});
