@@ -118,7 +118,7 @@ test("a manifest that fails does so again when it is repeated, although it recor
     const labels = { app: "legacy" };
     const template = {
       metadata: { labels },
-      spec: { containers: [{ name: "legacy", image, env: [{ name: "CRASH", value }] }] },
+      spec: { containers: [{ name: "legacy", image, env: value ? [{ name: "CRASH", value }] : [] }] },
     };
     const spec = { selector: { matchLabels: labels }, template };
     return {
