@@ -1,9 +1,11 @@
+import { generateKeyPairSync } from "node:crypto";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { installedCopy } from "../support/installed-copy.ts";
-import { fakeKubectl } from "../support/served-programs.ts";
+import { fakeKubectl, fakeSsh } from "../support/served-programs.ts";
 import { broken, type StoredCluster } from "../support/stored-cluster.ts";
+import { FakeRegistry } from "../support/fake-registry.ts";
 
 vi.setConfig({ testTimeout: 120_000 });
 
@@ -108,4 +110,38 @@ test("a mistake in the stack file is a plain message with its line", async () =>
   expect(text).toMatch(
     /^RunError: the configuration of this stack has 1 problem:\n {2}Pulumi\.staging\.yaml:\d+: [^\n]+\n$/,
   );
+});
+
+test("a preview refuses a stack that does not fit its hosts, and logs in to none", async () => {
+  const [{ writes }, scripts] = await Promise.all([fakeKubectl(), fakeSsh()]);
+  const controlPlane = {
+    ...{ mode: "kubeadm", kubernetesVersion: "1.37.2", clusterName: "small", ssh: { agent: true } },
+    hosts: { one: { address: "192.0.2.11", cpus: 2, memoryMiB: 4096, diskGiB: 80 } },
+  };
+  const large = { web: { ...web, resources: { memoryMiB: 8192 } } };
+  const result = await pulumi("preview staging", large, { edition: 4, platform: undefined, controlPlane });
+  expect(result).toMatchObject(fails("RunError: the size of stack staging has"));
+  expect([writes, scripts]).toEqual([[], []]);
+});
+
+test("a preview refuses an unsigned image, but only warns if it may not read the registry", async () => {
+  const { writes } = await fakeKubectl();
+  const publicKey = generateKeyPairSync("ec", { namedCurve: "P-256" }).publicKey.export({
+    type: "spki",
+    format: "pem",
+  });
+  const previewWith = (registry: FakeRegistry) => {
+    onTestFinished(() => registry.stop());
+    const builds = { web: { context: "app", digest: registry.image("quorum/web", "1", ["web"]) } };
+    const signed = {
+      platform: "owned",
+      images: { registry: registry.host, builds },
+      security: { signatures: { publicKey } },
+    };
+    return pulumi("preview staging", { web: { ...web, image: "web" } }, signed);
+  };
+  expect(await previewWith(await FakeRegistry.start())).toMatchObject(fails("images are not signed"));
+  const denied = await previewWith(await FakeRegistry.start({ signIn: "basic" }));
+  expect(denied.text).toContain("the signatures of images are not checked");
+  expect([denied.code, writes], denied.text).toEqual([0, []]);
 });

@@ -38,7 +38,7 @@ export async function dev(argv: string[]): Promise<number> {
   ]);
   const since = new Date();
   let evaluation: Evaluation | undefined;
-  const openDevEngine = async (run: Run) => {
+  const openEngine = async (run: Run) => {
     await keepEngine(run);
     const confirm = dataLossPrompt("up", options, run.log);
     const engine = new DirectEngine({ ...(await openSession(run)), confirm, isDev: true });
@@ -51,7 +51,7 @@ export async function dev(argv: string[]): Promise<number> {
     };
   };
   const started = createRun({ ...options, engine: "direct" }, printLine, printLine);
-  const run = await deployStack(started, { from: "checkout" }, { isStage: true, openDevEngine });
+  const run = await deployStack(started, { caller: "dev", app: { from: "checkout" }, isStage: true, openEngine });
   const { stack, outputs = {}, log } = run;
   const directories = evaluation === undefined ? [] : buildDirectories(evaluation);
   if (directories.length === 0 || evaluation?.cluster === undefined)

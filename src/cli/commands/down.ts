@@ -6,9 +6,9 @@ import { readOptions } from "../options/options.ts";
 import { removeReleases } from "../../operations/releases/remove-releases.ts";
 import { showProgress } from "../progress/show-progress.ts";
 import { guardEphemeral } from "../../operations/releases/ephemeral-guard.ts";
-import { type Run, runSteps } from "../../operations/stack/run.ts";
+import type { Run } from "../../operations/stack/run.ts";
 import { withoutClusterSecrets } from "../../operations/secrets/kept-secrets.ts";
-import { printEngine } from "../../operations/deploy/steps.ts";
+import { selectEngine } from "../../operations/deploy/steps.ts";
 import { printLine } from "../../system/output.ts";
 import { createRun } from "../create-run.ts";
 
@@ -16,13 +16,11 @@ import { createRun } from "../create-run.ts";
 export async function down(argv: string[]): Promise<number> {
   const options = readOptions("down", argv);
   using _progress = showProgress(options);
-  await runSteps(createRun(options, printLine, printLine), [
-    chooseCluster,
-    guardEphemeral,
-    printEngine,
-    destroy,
-    removeReleases,
-  ]);
+  const onCluster = await chooseCluster(createRun(options, printLine, printLine));
+  await guardEphemeral(onCluster);
+  const run = await selectEngine(onCluster);
+  await destroy(run);
+  await removeReleases(run);
   return 0;
 }
 

@@ -1,19 +1,14 @@
 import { driftLines } from "../../plan/control-plane/index.ts";
-import { checkCapacity } from "../../operations/deploy/check-capacity.ts";
 import { queryStack, clusterJson } from "../../operations/hosts/query-cluster.ts";
-import { appOf, resolveApp } from "../../operations/deploy/deploy-stack.ts";
-import { previewPins } from "../../operations/images/pin-tags.ts";
 import { openEngine } from "../../operations/stack/open-engine.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { printLine, printToStderr } from "../../system/output.ts";
 import { showProgress } from "../progress/show-progress.ts";
-import { previewCheckout } from "../../operations/releases/check-checkout.ts";
-import { type Run, runSteps } from "../../operations/stack/run.ts";
-import { chooseSecrets } from "../../operations/secrets/checkout-secrets.ts";
-import { printEngine } from "../../operations/deploy/steps.ts";
-import { skipUnchangedHosts } from "../../operations/deploy/unchanged-hosts.ts";
+import type { Run } from "../../operations/stack/run.ts";
 import { shareReads } from "../../system/read-proxy.ts";
 import { createRun } from "../create-run.ts";
+import { appOf } from "../../operations/deploy/resolve-app.ts";
+import { previewStack } from "../../operations/deploy/deploy-stack.ts";
 
 /** `npx quorum preview`: shows what `up` would change. With --json, standard output contains only one JSON document. */
 export async function preview(argv: string[]): Promise<number> {
@@ -23,21 +18,10 @@ export async function preview(argv: string[]): Promise<number> {
   const log = options.json ? printToStderr : printLine;
   using _progress = showProgress(options);
   using _reads = shareReads();
-  const run = await resolveApp(createRun(options, log, log), appOf(options));
-  await runSteps(run, [
-    previewPins,
-    previewCheckout,
-    printEngine,
-    previewSecrets,
-    skipUnchangedHosts,
-    previewCapacity,
-    (current: Run) => printChanges(current, options),
-  ]);
+  const run = await previewStack(createRun(options, log, log), { caller: "command", app: appOf(options) });
+  await printChanges(run, options);
   return 0;
 }
-
-const previewCapacity = (run: Run): Promise<Run> => checkCapacity(run, "nodes");
-const previewSecrets = (run: Run): Promise<Run> => chooseSecrets(run, { mayHide: true });
 
 async function printChanges(run: Run, options: Options): Promise<void> {
   const engine = await openEngine(run);

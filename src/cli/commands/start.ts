@@ -3,14 +3,14 @@ import { exposuresOf } from "../../config/exposures.ts";
 import { parts } from "../../plan/catalog/index.ts";
 import { type Config, imageCatalog } from "../../config/parse.ts";
 import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
-import type { Outputs } from "../../engine/engine.ts";
+import type { Outputs, UpOptions } from "../../engine/engine.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { writeUnavailable } from "../../engine/stack-file/unavailable.ts";
 import { releaseLine } from "../../local/local-kubernetes.ts";
 import { allowCompiling, announceParts, hostParts } from "../../local/toolchain/index.ts";
 import { recordFirstResponse, recordPhases } from "../../system/phases.ts";
 import { interrupt, pause } from "../../system/process.ts";
-import { type DeployHooks, deployStack } from "../../operations/deploy/deploy-stack.ts";
+import { deployStack } from "../../operations/deploy/deploy-stack.ts";
 import { openStackCluster } from "../../operations/stack/open-cluster.ts";
 import { chooseCluster } from "../../operations/stack/choose-cluster.ts";
 import { type Options, readOptions } from "../options/options.ts";
@@ -18,8 +18,9 @@ import { printLine } from "../../system/output.ts";
 import { showProgress } from "../progress/show-progress.ts";
 import type { Run } from "../../operations/stack/run.ts";
 import { signInHint, stackFlags } from "../../operations/stack/sign-in-hint.ts";
-import { hasLocalHosts } from "../../operations/deploy/steps.ts";
+import { hasLocalHosts, openEngineForUp } from "../../operations/deploy/steps.ts";
 import { createRun } from "../create-run.ts";
+import type { Deployment, DeployRun } from "../../operations/deploy/deployment.ts";
 
 /**
  * `npx quorum start`: starts the local cluster with stack dev, or with --context deploys the stack to your own cluster. Waits until it is ready.
@@ -36,13 +37,13 @@ export async function start(argv: string[]): Promise<number> {
   printNextSteps(
     isLocal()
       ? await startLocalCluster(run, options)
-      : await deployStack(run, { from: "checkout" }, { listsAllUrls: true }),
+      : await deployStack(run, { caller: "start", app: { from: "checkout" } }),
   );
   return 0;
 }
 
 /** How to sign in to the components, and where the overview is: on kind and minikube, Services get no address. */
-function printNextSteps({ outputs = {}, options, stack, log }: Run): void {
+function printNextSteps({ outputs = {}, options, stack, log }: DeployRun): void {
   const { urls = {}, portForward = {} } = outputs as Readonly<Record<string, Readonly<Record<string, string>>>>;
   const flags = stackFlags({ stack: options.stack, context: stack.options.context });
   const { services } = stack.config();
@@ -81,8 +82,13 @@ async function startLocalCluster(run: Run, options: Options): Promise<Run> {
   announceParts([...hostParts, ...images.partsOf(needs.images)]);
   const { unavailable } = await local.ensureLocal({ ...needs, images: awaited }, printLine);
   const applied = announceApps(config, options);
-  const deploy = (hooks: DeployHooks) =>
-    deployStack(run, { from: "checkout" }, { applied, fillsRegistry: true, listsAllUrls: true, ...hooks });
+  const deploy = (own: Partial<Deployment>, engineOptions?: Partial<UpOptions>): Promise<DeployRun> => {
+    const openEngine: Deployment["openEngine"] = async (current) => {
+      const engine = await openEngineForUp(current);
+      return { up: (given) => engine.up({ ...given, applied, ...engineOptions }) };
+    };
+    return deployStack(run, { caller: "local-start", app: { from: "checkout" }, openEngine, ...own });
+  };
   // Images that decide what the program skips, and those of the stack's own pages, must be available before it runs; pods can wait.
   const catalog = imageCatalog();
   const isEarly = (name: string) =>
@@ -110,8 +116,11 @@ async function startLocalCluster(run: Run, options: Options): Promise<Run> {
       run = await deploy({ isStage: true });
     }
     writeUnavailable(workspace, options.stack, [...unavailable, ...(await early)]);
-    const afterApply = ({ outputs = {} }: Run) => openPorts(config, outputs, options);
-    return await deploy({ ready, expectsNoChange: !areNew, afterApply });
+    const afterApply = ({ outputs = {} }: DeployRun) => openPorts(config, outputs, options);
+    return await deploy(
+      { caller: areNew ? "local-start" : "local-resume", afterApply },
+      { ready, expectsNoChange: !areNew },
+    );
   } catch (error) {
     // Otherwise builds and waits in the background would continue for minutes after the last message.
     interrupt();

@@ -11,19 +11,19 @@ import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { RunningStack } from "../../engine/stack-file/running-stack.ts";
 import { isMapping, mapValues, parseJson } from "../../plan/util/index.ts";
 import type { DeployOptions } from "../../program/deploy-types.ts";
-import { hostStepArgs } from "../../program/host-step-args.ts";
 import { deploy } from "../../program/deploy.ts";
 import type { ProgramMessage, SupervisorMessage, SupervisorRequest } from "../../program/supervisor.ts";
 import { describeFailure, exitCodeOf, Interrupted } from "../../system/errors.ts";
 import { displayTasks } from "../../system/progress.ts";
 import { reserveStdout } from "../../system/terminal.ts";
 import { addLineNumbers } from "../../config/stack-lines.ts";
-import { deployStack } from "../../operations/deploy/deploy-stack.ts";
+import { deployStack, previewStack } from "../../operations/deploy/deploy-stack.ts";
 import { openSession } from "../../operations/stack/open-engine.ts";
 import { readOptions } from "../options/options.ts";
 import type { Run } from "../../operations/stack/run.ts";
-import { checkDeferredSteps, offNodesOf } from "../../operations/deploy/unchanged-hosts.ts";
+import { offNodesOf } from "../../operations/deploy/unchanged-hosts.ts";
 import { interrupt } from "../../system/process.ts";
+import type { Deployment } from "../../operations/deploy/deployment.ts";
 
 const send = (message: SupervisorMessage): void => void process.stdout.write(`${JSON.stringify(message)}\n`);
 const nothing = (): undefined => undefined;
@@ -104,17 +104,12 @@ async function superviseRun(run: Run, request: SupervisorRequest, { proceed, mes
     config: isPartial ? asPartial(request.config) : request.config,
     enforcePolicy: mode === "checks" ? nothing : (objects, log) => enforceUnderPulumi(run, objects, log),
   };
+  const deployment: Deployment = { caller: "pulumi", app: { from: "checkout" } };
+  if (mode === "preview") await previewStack(run, deployment);
   if (mode !== "up") return checkProgram(session, program);
   const up = (hooks: Parameters<typeof superviseProgram>[2]) =>
     superviseProgram(session, program, hooks).then((result) => ({ ...result, outputs: {} }));
-  const { controlPlane } = config;
-  const skipsHosts = controlPlane.mode === "kubeadm" && hostStepArgs(controlPlane.ssh).defersChanges === true;
-  if (skipsHosts) await checkDeferredSteps(run);
-  await deployStack(
-    { ...run, ...(skipsHosts && { offNodes: offNodesOf(controlPlane, run.log) }) },
-    { from: "checkout" },
-    { pulumiUp: { up } },
-  );
+  await deployStack(run, { ...deployment, openEngine: () => Promise.resolve({ up }) });
 }
 
 /** Before edition 4, Pulumi's own commands deployed what a stack's name alone made mandatory. */

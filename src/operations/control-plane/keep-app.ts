@@ -2,7 +2,7 @@ import { isFailedRequest } from "../../engine/kubernetes/kubectl.ts";
 import { adminKubeconfig } from "../../plan/control-plane/layout/index.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { pause } from "../../system/process.ts";
-import { type DeployHooks, deployStack } from "../deploy/deploy-stack.ts";
+import { deployStack } from "../deploy/deploy-stack.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
 import { lacksKubeconfig } from "../stack/open-engine.ts";
 import { canPrompt, confirm } from "../../system/prompt.ts";
@@ -11,6 +11,7 @@ import { checkHandover } from "../deploy/steps.ts";
 import { fetchKubeconfig } from "../hosts/fetch-kubeconfig.ts";
 import type { OperationContext } from "./operation-context.ts";
 import type { Run } from "../stack/run.ts";
+import type { Deployment } from "../deploy/deployment.ts";
 
 /**
  * Before an operation changes its first host: says which app the deployment at its end keeps, and asks on a terminal if pods change.
@@ -25,7 +26,7 @@ export async function checkRunningApp(context: OperationContext): Promise<Run | 
     log("the cluster does not respond now, so the app to keep is read from it after the steps on the hosts");
     return undefined;
   }
-  await checkHandover(context);
+  await checkHandover(context, { caller: "hosts" });
   const { run, changed } = await readRunningApp(context);
   if (changed.length > 0 && !options.show && options.yes !== true && canPrompt()) await confirm();
   return run;
@@ -37,7 +38,10 @@ export async function checkRunningApp(context: OperationContext): Promise<Run | 
  *
  * @throws if the cluster does not respond, as the app that runs is then unknown
  */
-export async function deployRunningApp(context: OperationContext, hooks?: DeployHooks): Promise<void> {
+export async function deployRunningApp(
+  context: OperationContext,
+  own?: Partial<Omit<Deployment, "app">>,
+): Promise<void> {
   const { timeoutSeconds } = context.options;
   const deadline = performance.now() + timeoutSeconds * 1000;
   let problem = await clusterProblem(context);
@@ -49,7 +53,7 @@ export async function deployRunningApp(context: OperationContext, hooks?: Deploy
       );
     await pause(1000);
   }
-  await deployStack(context, { from: "running" }, { ...hooks, needsHosts: true }).catch((error: unknown) => {
+  await deployStack(context, { caller: "hosts", app: { from: "running" }, ...own }).catch((error: unknown) => {
     // The messages of host steps recommend `up`.
     if (error instanceof Error && !(error instanceof Interrupted))
       error.message += "\nto finish, run this command again; up would also deploy the app of this checkout";

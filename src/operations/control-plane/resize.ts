@@ -70,7 +70,7 @@ export async function resize(context: ResizeContext): Promise<void> {
     // An earlier run may have ended during its deployment, after the last host had joined or left.
     if (!options.show) {
       await confirmLosses(context, losses);
-      await deployRunningApp(context, { listsHosts: true, beforeApply });
+      await deployRunningApp(context, { caller: "resize", beforeApply });
     }
     printLine(`${done}; there is nothing to resize`);
     return;
@@ -97,9 +97,9 @@ export async function resize(context: ResizeContext): Promise<void> {
     await runOperation(resizeAfter({ ...input, found: joined }), { ...settings, others: otherAddresses(plan, joined) });
     if (hasPeers(plan)) await syncPeers(settings, plan, await presentCluster(settings, plan));
   };
-  await deployRunningApp(context, { listsHosts: true, beforeApply, afterApply, isStage: abandoned.length > 0 });
+  await deployRunningApp(context, { caller: "resize", beforeApply, afterApply, isStage: abandoned.length > 0 });
   // A claim that belongs to the stack is created again, without its data.
-  if (abandoned.length > 0) await deployRunningApp(context, { listsHosts: true, beforeApply: repairRegistry });
+  if (abandoned.length > 0) await deployRunningApp(context, { caller: "resize", beforeApply: repairRegistry });
   printLine(done);
 }
 

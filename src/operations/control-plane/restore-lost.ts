@@ -8,10 +8,10 @@ import { type BackupRun, nameOf } from "../backup/volume-backups.ts";
 import { restoreVolumes, workloadsOf } from "../backup/volume-restore.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
 import { openSession } from "../stack/open-engine.ts";
-import type { Flags, Run } from "../stack/run.ts";
 import { announceVolumes, findHostVolumes, type HostVolume } from "./lost-volumes.ts";
 import { confirmLosses, type OperationContext } from "./operation-context.ts";
 import { repairRegistry } from "../images/cluster-images.ts";
+import type { DeployRun } from "../deploy/deployment.ts";
 
 export interface LostHosts {
   /** The hosts that the user has declared lost. */
@@ -33,11 +33,7 @@ const isAmong = (volumes: readonly HostVolume[], { object }: Pick<HostVolume, "o
  * Gives the claims of lost hosts new volumes, before the deployment that ends an operation. Services with backups stop first, and start
  * only with their data. New hosts join in between, as they may be the only ones with room.
  */
-export async function restoreLostVolumes(
-  context: OperationContext,
-  run: Run<Flags<"markdown">>,
-  request: LostHosts,
-): Promise<void> {
+export async function restoreLostVolumes(context: OperationContext, run: DeployRun, request: LostHosts): Promise<void> {
   const { hosts, command, confirmed = [], leaving = [] } = request;
   const { options, stack, log } = run;
   const lost = (await findHostVolumes(context, run, hosts)).filter(({ state }) => state === "lost");

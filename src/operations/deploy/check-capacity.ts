@@ -17,6 +17,7 @@ import { addressOf } from "../hosts/run-operation.ts";
 import { areHostStepsRecorded } from "./unchanged-hosts.ts";
 import { asAdvice } from "../../system/advice.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
+import type { DeployRun } from "./deployment.ts";
 
 /** Where the sizes of the hosts come from. Each source includes those before it. */
 type SizeSource = "file" | "nodes" | "ssh";
@@ -30,7 +31,8 @@ interface LiveNode {
 const optionalParts = ["zipkin", "loki", "victoriaLogs", "grafana"] as const;
 
 /** A step of `up` and `preview`. @throws if the stack can never run on its hosts */
-export async function checkCapacity(run: Run, source: SizeSource): Promise<Run> {
+export async function checkCapacity(run: DeployRun): Promise<Run> {
+  const source = run.hosts === undefined ? "nodes" : "ssh";
   // Targets may be the way to repair such a stack.
   const compare = run.options.targets === undefined ? await comparerOf(run.stack, source) : undefined;
   if (compare === undefined) return run;

@@ -67,7 +67,9 @@ export async function deployChangedJob(
   using _progress = showProgress();
   // A deployment shows the logs of migrations itself.
   const followed = run.stack.config().jobs[name]?.before.length === 0 ? [name] : [];
-  await withJobLogs(run, followed, () => deployStack(targeted, { from: "checkout" }, { isStage: true }));
+  await withJobLogs(run, followed, () =>
+    deployStack(targeted, { caller: "command", app: { from: "checkout" }, isStage: true }),
+  );
   return true;
 }
 
@@ -124,7 +126,9 @@ async function planSettings(run: Run): Promise<ChangePlan | string> {
 /** The direct engine runs the pending steps on hosts even if it deploys only some objects. */
 async function refuseHostSteps(run: Run, name: string): Promise<void> {
   if (run.stack.config().controlPlane.mode !== "kubeadm" || (await engineOf(run)).engine !== "direct") return;
-  const silent = await skipUnchangedHosts(await chooseSecrets({ ...run, log: () => undefined }));
+  const silent = await skipUnchangedHosts(await chooseSecrets({ ...run, log: () => undefined }), {
+    app: { from: "checkout" },
+  });
   const { steps } = await evaluate(await openSession(silent), "preview");
   if (steps.some(({ action }) => action !== "same"))
     throw new Error(

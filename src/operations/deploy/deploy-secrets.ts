@@ -41,7 +41,7 @@ async function replacePods(run: Run, values: readonly NewValue[]): Promise<NewVa
   const used = values.filter(({ key }) => deployed?.secrets.some((secret) => secret.key === key));
   if (used.length === 0) return [];
   const secrets = new Map(used.map((secret) => [secret.key, clusterForm(secret, secret.value, store.config)]));
-  await deployStack(run, { from: "serving", secrets }, { isStage: true });
+  await deployStack(run, { caller: "command", app: { from: "serving", secrets }, isStage: true });
   return used;
 }
 

@@ -2,15 +2,12 @@ import { defaultsOf } from "../../config/schema/editions.ts";
 import { list, mapOf, withoutKeys } from "../../plan/util/index.ts";
 import { isConcise, isTerminal } from "../../system/progress.ts";
 import { outputLines } from "../../system/output.ts";
-import type { Run } from "../stack/run.ts";
 import { stackFlags } from "../stack/sign-in-hint.ts";
+import type { Deployment, DeployRun } from "./deployment.ts";
 
-/**
- * The last lines of a deployment, which end with the URLs.
- *
- * @param listsAllUrls whether those of the platform are printed even if nothing has changed
- */
-export function printOutputs({ outputs = {}, summary, stack, options, log }: Run, listsAllUrls = false): void {
+/** The last lines of a deployment, which end with the URLs. `start` prints those of the platform even if nothing has changed. */
+export function printOutputs({ outputs = {}, summary, stack, options, log }: DeployRun, { caller }: Deployment): void {
+  const listsAllUrls = ["start", "local-start", "local-resume"].includes(caller);
   const { portForward = {}, urls = {}, ...others } = outputs;
   const { edition, services, monitoring, skipped } = stack.onThisMachine().config();
   if (!isConcise() || !(isTerminal() || defaultsOf(edition).hasShortOutput)) {

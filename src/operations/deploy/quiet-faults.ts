@@ -7,8 +7,8 @@ import { podSpecOf, servingKinds } from "../../engine/kubernetes/live-fields.ts"
 import { runningPodOf } from "../../engine/kubernetes/workload-pods.ts";
 import { mapLimited } from "../../system/concurrency.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
-import type { Run } from "../stack/run.ts";
 import { membersOf, readMembers } from "../pods/live-app.ts";
+import type { DeployRun } from "./deployment.ts";
 
 /** The API server's clock may be behind. */
 const skewMilliseconds = 30_000;
@@ -16,7 +16,7 @@ const skewMilliseconds = 30_000;
 const batchSize = 12;
 
 /** Warns of the faults that leave this command's new pods ready: a SQLite database outside the volumes, and wrong addresses in their logs. */
-export async function warnOfQuietFaults({ stack, summary, log }: Run): Promise<void> {
+export async function warnOfQuietFaults({ stack, summary, log }: DeployRun): Promise<void> {
   if (summary !== undefined && summary.created + summary.changed === 0) return;
   const { config, kubectl } = await openStackCluster(stack);
   const [evidence, services] = [new Evidence(kubectl), serviceNamespaces(config)];

@@ -1,5 +1,5 @@
 import { describeEngine } from "../../engine/choose-engine.ts";
-import type { UpOptions } from "../../engine/engine.ts";
+import type { Engine, UpOptions } from "../../engine/engine.ts";
 import { deliveryFix } from "../../engine/inventory/delivered.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { ensureStackOwner } from "../../engine/stack-file/owner.ts";
@@ -15,7 +15,6 @@ import { migrationsOf, withJobLogs } from "../stack/migration-logs.ts";
 import { waitForCertificates } from "./certificates.ts";
 import { compareHosts } from "../hosts/host-check.ts";
 import { hostNeeds } from "../hosts/prepare-hosts.ts";
-import type { DeployHooks } from "./deploy-stack.ts";
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
 import { holdOrders } from "./hold-orders.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
@@ -29,6 +28,12 @@ import { list, refuse } from "../../plan/util/index.ts";
 import { verboseOnly } from "../../system/progress.ts";
 import { recordHostSteps } from "./unchanged-hosts.ts";
 import { usesClusterRegistry } from "../../plan/images/index.ts";
+import { guardEphemeral } from "../releases/ephemeral-guard.ts";
+import { failureReason, RegistryError } from "../../oci/registry-error.ts";
+import { isFailedRequest } from "../../system/kubectl-errors.ts";
+import type { Deployment, DeployRun } from "./deployment.ts";
+import { countKnownAdvice } from "../releases/known-advice.ts";
+import { readHistory } from "../releases/read-history.ts";
 
 /*
  * The steps of a deployment. deploy-stack.ts has their order.
@@ -71,8 +76,8 @@ export function ensureOwner(run: Run): Run {
   return isWritten ? { ...run, stack: run.stack.reload() } : run;
 }
 
-/** Finds the stack's engine for the steps that follow. @throws if this machine cannot use it */
-export async function printEngine(run: Run): Promise<Run> {
+/** Selects the stack's engine for the steps that follow, and names it. A new clone gets its kubeconfig. @throws if this machine cannot use it */
+export async function selectEngine(run: Run): Promise<Run> {
   const engine = await engineOf(run);
   const log = engine.engine === "direct" ? verboseOnly(run.log) : run.log;
   for (const line of describeEngine(engine)) log(line);
@@ -84,6 +89,18 @@ export async function verifySignatures({ stack, log }: Run): Promise<void> {
   if (stack.config().security.signatures === undefined) return;
   const { refuseUnsigned } = await import("../supply-chain/stack-images.ts");
   await refuseUnsigned(stack.config({ secrets: "available" }), stack.name, log);
+}
+
+export const previewSignatures = (run: Run): Promise<void> =>
+  verifySignatures(run).catch((error: unknown) => warnIfUnread(run, "the signatures of images", error));
+
+export const previewEphemeral = (run: Run): Promise<void> =>
+  guardEphemeral(run).catch((error: unknown) => warnIfUnread(run, "the namespaces of this ephemeral stack", error));
+
+/** The preview of a pull request may lack the access that a check needs. */
+function warnIfUnread({ log }: Run, subject: string, error: unknown): void {
+  if (!(error instanceof RegistryError) && !isFailedRequest(error)) throw error;
+  log(`warning: ${subject} are not checked: ${failureReason(error)}`);
 }
 
 /** Images for the cluster's registry depend on the cluster, so the engine would only build them after the host steps. */
@@ -98,7 +115,7 @@ export async function deleteOldImages(run: Run): Promise<void> {
 }
 
 /** Compares the hosts with their plan. @throws with each host that denies the login, or each difference that blocks `up` */
-export async function checkHosts(run: Run): Promise<Run> {
+export async function checkHosts(run: DeployRun): Promise<DeployRun> {
   if (run.offNodes !== undefined) return run;
   // The Pulumi CLI has secrets that are not known here, and reports failed SSH logins itself.
   const isDirect = await usesDirectEngine(run);
@@ -110,7 +127,7 @@ export async function checkHosts(run: Run): Promise<Run> {
   return { ...run, hosts: await compareHosts(settings, triesLogin, hostNeeds(run.stack.config())) };
 }
 
-export function printHostDifferences({ hosts, log }: Run): void {
+export function printHostDifferences({ hosts, log }: DeployRun): void {
   for (const line of hosts?.differences ?? []) log(line);
 }
 
@@ -118,26 +135,30 @@ export function printHostDifferences({ hosts, log }: Run): void {
  * After a handover to a GitOps tool, the direct engine still updates images and hosts. The Pulumi CLI cannot skip the objects, and `dev`
  * is of no use without them.
  */
-export async function checkHandover(run: Run, isDev = false): Promise<void> {
+export async function checkHandover(run: Run, { caller }: Pick<Deployment, "caller">): Promise<void> {
+  const isDev = caller === "dev";
   const { name } = run.stack;
   const forDev = `it would revert each change of dev; use another stack, or npx quorum handover quorum --stack ${name}`;
   if (isDev || !(await usesDirectEngine(run)))
     await refuseDelivered(run.stack, (tool) => (isDev ? forDev : deliveryFix(name, tool)));
 }
 
+/** The stack's own engine, which asks before it deletes data. */
+export const openEngineForUp = (run: Run): Promise<Engine> =>
+  openEngine(run, dataLossPrompt("up", run.options, run.log));
+
 /** The engine mirrors and builds images, enforces the policy, runs the host steps, applies the objects and waits for them. */
-export async function apply(
-  run: Run,
-  options: Partial<UpOptions>,
-  { openDevEngine, pulumiUp }: Pick<DeployHooks, "openDevEngine" | "pulumiUp">,
-): Promise<Run> {
-  const engine =
-    pulumiUp ?? (await (openDevEngine?.(run) ?? openEngine(run, dataLossPrompt("up", run.options, run.log))));
-  const isDirect = pulumiUp === undefined && run.engine?.engine !== "cli";
+export async function apply(run: DeployRun, deployment: Deployment): Promise<DeployRun> {
+  const { caller, isStage = false, beforeApply, afterApply } = deployment;
+  await beforeApply?.(run);
+  const engine = await (deployment.openEngine ?? openEngineForUp)(run);
+  const isDirect = caller !== "pulumi" && run.engine?.engine !== "cli";
+  const needsAll = ["local-start", "local-resume", "hosts", "resize"].includes(caller);
   const up = (record?: UpOptions["onRollout"]) =>
     savingSecrets(run, record, (onRollout) =>
       engine.up({
         mirrorImages: async () => (await import("../images/mirror-images.ts")).mirrorImages(run),
+        history: caller === "dev" ? undefined : () => readHistory(run, needsAll),
         beforeHostSteps: async () => run.hosts?.beforeSteps(),
         onRollout: async (rollout) => {
           await onRollout?.(rollout);
@@ -145,19 +166,21 @@ export async function apply(
           if (isDirect && run.hosts !== undefined) await recordHostSteps(run);
           if (isDirect) await holdCertificates(run);
         },
-        ...options,
       }),
     );
   // Pulumi's engine reports its rollout only after objects have changed.
   if (!isDirect) await holdCertificates(run);
-  const deploy = () => (openDevEngine === undefined ? reportingKilledPods(run, () => recordRelease(run, up)) : up());
-  const { outputs, summary } = await withJobLogs(run, migrationsOf(run.stack.config()), deploy);
+  const deploy = () => (caller !== "dev" ? reportingKilledPods(run, () => recordRelease(run, up)) : up());
+  const { outputs, summary } = await withJobLogs(run, migrationsOf(run.stack.config()), deploy).finally(
+    () => isStage || countKnownAdvice(run),
+  );
   if (!isDirect) await recordHostSteps(run);
+  await afterApply?.({ ...run, outputs, summary });
   return { ...run, outputs, summary };
 }
 
 /** Adds the URLs that the cluster's load balancers report to the outputs. Those of local hosts are known in advance. */
-export async function resolveUrls(run: Run): Promise<Run> {
+export async function resolveUrls(run: DeployRun): Promise<DeployRun> {
   const { stack, outputs = {}, log } = run;
   if (hasLocalHosts(run)) return run;
   const { kubectl } = await openStackCluster(stack);
@@ -172,7 +195,7 @@ export async function printAccessHints({ stack, log }: Run): Promise<void> {
 }
 
 /** Reports what the cluster still has but its plan does not. */
-export async function printRemainingDifferences({ hosts, log }: Run): Promise<void> {
+export async function printRemainingDifferences({ hosts, log }: DeployRun): Promise<void> {
   for (const line of (await hosts?.remainingDifferences()) ?? []) log(line);
 }
 

@@ -17,7 +17,7 @@ import {
   valueAt,
   withoutKeys,
 } from "../../plan/util/index.ts";
-import { lacksSshAgent } from "../../program/host-step-args.ts";
+import { hostStepArgs, lacksSshAgent } from "../../program/host-step-args.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
 import { engineOf, ignoreOutage, lacksKubeconfig } from "../stack/open-engine.ts";
 import { withoutSecrets } from "../records/release-secrets.ts";
@@ -29,6 +29,7 @@ import { loginProblems } from "../hosts/reach-hosts.ts";
 import type { OperationSettings } from "../hosts/run-operation.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { reachCluster } from "../stack/reach-cluster.ts";
+import type { Deployment, DeployRun } from "./deployment.ts";
 
 /** The ConfigMap with the hash of the steps that all hosts have last completed. */
 const recordName = "quorum-hosts";
@@ -115,28 +116,35 @@ async function compareSteps(stack: Stack, isDirect: boolean): Promise<"same" | "
 const pendingWarning = (stack: string, { hosts }: OperationSettings["controlPlane"]): string =>
   `warning: host steps that this version of quorum changes are pending on ${list(Object.keys(hosts))} (see docs/upgrading.md), and this run skips them; run npx quorum up --stack ${stack} once on a machine with SSH access`;
 
-/** For Pulumi's own commands, whose program has deferred all changes of host steps. @throws if the stack file needs one of them */
-export async function checkDeferredSteps({ stack, log }: Run): Promise<void> {
+/** For Pulumi's own `up`, if its program has deferred all changes of host steps. @throws if the stack file needs one of them */
+export const deferHostSteps = (run: Run): Promise<Run> => withDeferredSteps(run, false);
+
+/** The same, but it only warns: a pull request has no SSH agent even if the deployment has one. */
+export const previewDeferredSteps = async (run: Run): Promise<Run> =>
+  lacksKubeconfig(run) ? run : withDeferredSteps(run, true);
+
+async function withDeferredSteps(run: Run, isPreview: boolean): Promise<Run> {
+  const { stack, log } = run;
   const { controlPlane } = stack.config();
+  if (controlPlane.mode !== "kubeadm" || hostStepArgs(controlPlane.ssh).defersChanges !== true) return run;
   const steps = await compareSteps(stack, false).catch(ignoreOutage);
-  if (controlPlane.mode !== "kubeadm" || steps === "same") return;
   const fix = "deploy once with an SSH agent that has their key";
-  if (steps === "changed") throw new Error(`the stack file changes the hosts, but SSH_AUTH_SOCK is not set; ${fix}`);
-  log(
-    steps === "pending"
-      ? pendingWarning(stack.name, controlPlane)
-      : `warning: changes of the hosts are skipped; ${fix}`,
-  );
+  if (steps === "changed" && !isPreview)
+    throw new Error(`the stack file changes the hosts, but SSH_AUTH_SOCK is not set; ${fix}`);
+  if (steps === "pending") log(pendingWarning(stack.name, controlPlane));
+  else if (steps !== "same") log(`warning: changes of the hosts are skipped; ${fix}`);
+  return { ...run, offNodes: offNodesOf(controlPlane, log) };
 }
 
 /**
  * Lets a run go on without the hosts, if it cannot log in to all of them and the stack file changes none of their steps. If it can, the
  * hosts are compared and repaired as usual. With the credentials of CI, a login is only tried for steps that have changed.
  *
- * @param isUp false for a rollback or a new secret, which leave pending steps to the next `up`
  * @throws if a host runs another stack
  */
-export async function skipUnchangedHosts(run: Run, isUp = true): Promise<Run> {
+export async function skipUnchangedHosts(run: Run, { app }: Pick<Deployment, "app">): Promise<DeployRun> {
+  // A rollback or a new secret leaves pending steps to the next `up`.
+  const isUp = app.from === "checkout" || app.from === "images";
   const { stack, log } = run;
   if (stack.config().controlPlane.mode !== "kubeadm") return run;
   const { controlPlane, owner } = stack.config({ secrets: "available" });

@@ -31,10 +31,14 @@ interface Candidates {
 /**
  * Chooses the secrets for a deployment of the checkout: the cluster's values, and local ones for keys that it lacks. Changes nothing.
  *
- * @param mayHide whether to go on with placeholders if this account may not read Secrets, as a preview can
  * @throws if a local value differs from the cluster's, from edition 4 on
  */
-export async function chooseSecrets(run: Run, { mayHide = false } = {}): Promise<Run> {
+export const chooseSecrets = (run: Run): Promise<Run> => withSecrets(run, false);
+
+/** The same, but with placeholders if this account may not read Secrets. */
+export const previewSecrets = (run: Run): Promise<Run> => withSecrets(run, true);
+
+async function withSecrets(run: Run, mayHide: boolean): Promise<Run> {
   const { stack, log } = run;
   const declared = secretsOf(stack);
   const local = new LocalSecrets(stack);

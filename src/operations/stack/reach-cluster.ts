@@ -1,6 +1,7 @@
 import { engineOf, lacksKubeconfig } from "./open-engine.ts";
 import type { Run } from "./run.ts";
 import { ensureKubeconfig } from "../hosts/ensure-kubeconfig.ts";
+import { RunningStack } from "../../engine/stack-file/running-stack.ts";
 
 /**
  * Gives a new clone the kubeconfig of the stack's own hosts, from Pulumi's state or from a host.
@@ -10,6 +11,8 @@ import { ensureKubeconfig } from "../hosts/ensure-kubeconfig.ts";
  * @throws with `mustKnow`, if the hosts cannot be asked
  */
 export async function reachCluster(run: Run, { mustKnow = false } = {}): Promise<boolean> {
+  // Pulumi's running program has written the kubeconfig if there is one, and its preview must not log in to hosts.
+  if (run.stack instanceof RunningStack) return !lacksKubeconfig(run);
   // Finding the engine writes the kubeconfig of such a state, or that of a host.
   if (lacksKubeconfig(run)) await engineOf(run);
   if (!lacksKubeconfig(run)) return true;

@@ -1,13 +1,10 @@
 import type { EngineName } from "../../engine/choose-engine.ts";
-import type { Counts, Outputs } from "../../engine/engine.ts";
 import type { ExistingChoice } from "../../engine/inventory/find-home.ts";
 import type { OffNodes } from "../../engine/kubernetes/off-nodes.ts";
 import type { Session } from "../../engine/session/session.ts";
 import type { Stack } from "../../engine/stack-file/load-stack.ts";
 import type { Target } from "../../engine/targets.ts";
-import type { Problem } from "../../plan/util/index.ts";
 import type { Log } from "../../system/output.ts";
-import type { HostCheck } from "../hosts/host-check.ts";
 import type { Checkout, Release } from "../records/release.ts";
 import type { StoreChanges } from "../records/store.ts";
 import type { StackEngine } from "./open-engine.ts";
@@ -47,14 +44,10 @@ export interface Run<Own = object> {
   readonly log: Log;
   /** Set under plain Pulumi, which alone may run the user's code. @default the checkout's program */
   readonly program?: Session["program"];
-  /** Set by `printEngine`. */
+  /** Set by `selectEngine`. */
   readonly engine?: StackEngine;
   /** Set by `omitKnownAdvice`, and filled by the log. */
   readonly advice?: Advice;
-  /** Set by `checkHosts`, unless the stack uses an existing cluster. */
-  readonly hosts?: HostCheck;
-  /** Set by `skipUnchangedHosts`, if it has tried to log in to each host. */
-  readonly loginProblems?: readonly Problem[] | undefined;
   /** Set by `skipUnchangedHosts`, if the run goes on without the hosts. */
   readonly offNodes?: OffNodes;
   /** Set with `offNodes`, if steps that only this version of quorum changes wait for a later run. */
@@ -74,16 +67,4 @@ export interface Run<Own = object> {
   readonly storeChanges?: StoreChanges;
   /** Set by `checkCapacity`, if it leaves its check to the engine. */
   readonly checkObjects?: Session["enforcePolicy"];
-  /** Set by `apply`. */
-  readonly outputs?: Outputs;
-  readonly summary?: Counts | undefined;
-}
-
-/** A step returns a new run if it changes the stack's configuration, or has a result for later steps. */
-export type Step = ((run: Run) => Run | Promise<Run>) | ((run: Run) => void | Promise<void>);
-
-/** @param steps with `false` for each one that does not apply */
-export async function runSteps(run: Run, steps: readonly (Step | false)[]): Promise<Run> {
-  for (const step of steps) if (step !== false) run = (await step(run)) ?? run;
-  return run;
 }

@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { pinTags, previewPins } from "../../../src/operations/images/pin-tags.ts";
 import { pull } from "../../../src/cli/commands/pull.ts";
-import type { Step } from "../../../src/operations/stack/run.ts";
 import { readOptions } from "../../../src/cli/options/options.ts";
 import { loadStack } from "../../../src/engine/stack-file/load-stack.ts";
 import { FakeRegistry, user } from "../../support/fake-registry.ts";
@@ -136,7 +135,7 @@ describe("pull", () => {
 });
 
 describe("a tag without a digest", () => {
-  async function run(step: Step = pinTags, ...more: string[]): Promise<string[]> {
+  async function run(step: typeof pinTags | typeof previewPins = pinTags, ...more: string[]): Promise<string[]> {
     const output: string[] = [];
     await step(createRun(readOptions("up", ["--config-file", file, ...more]), (line) => output.push(line)));
     return output;
