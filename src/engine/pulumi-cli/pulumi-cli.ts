@@ -47,6 +47,7 @@ import { annotationsVariable } from "../../program/run-annotations.ts";
 import { annotationsFor } from "./annotate-run.ts";
 import { withRecreated } from "./recreated-objects.ts";
 import { userResources } from "../runtime/user-resources.ts";
+import { spareClaims, sparedClaims } from "./spare-claims.ts";
 
 /** The Pulumi CLI on a stack that exists. */
 export interface Pulumi {
@@ -186,7 +187,8 @@ async function upWith(
       "the direct engine created this stack, and the Pulumi CLI can only adopt it completely; run up once without --target",
     );
   const isStale = state.isStale || (takesOver && !state.isEmpty);
-  if (targets.length === 0 && !isStale)
+  const claims = isSparing ? sparedClaims(cluster?.plan) : [];
+  if (targets.length === 0 && !isStale && claims.length === 0)
     await refuseProtectedRemovals(onStack, settings.fullName ?? settings.stack.stack, exported, checked, flags);
   await confirmLosses("up", settings, isSparing ? [] : await lossesOfUp(onStack, resources, flags), async () =>
     cluster === undefined ? [] : findLosses(cluster.kubectl, cluster.plan),
@@ -201,6 +203,10 @@ async function upWith(
   const key = await settings.sshKey?.();
   const updated = key === undefined ? withAccess(exported, settings) : withSshKey(exported, key);
   if (updated !== undefined) await importState(onStack, updated, settings);
+  await using _claims = await spareClaims(claims, {
+    read: () => exportState(onStack),
+    write: (spared) => importState(onStack, spared, settings),
+  });
   if (state.isEmpty) await importFromCluster(onStack, checked, settings);
   else if (takesOver) settings.log("the direct engine changed the stack last: the state is refreshed from the cluster");
   // An expired kubeconfig cannot refresh anything: a host step first reads the new one.
