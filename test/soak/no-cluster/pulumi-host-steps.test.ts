@@ -38,13 +38,13 @@ async function openStack(acceptsAgent: boolean) {
     if (!hasSsh || (!acceptsAgent && (isProvider || script === ""))) return { code: 255, text: "Permission denied\n" };
     return isProvider ? { code: 0, text: `command-provider\n${kubeconfig}\n` } : undefined;
   });
-  fakeProgram("pulumi", `exec node ${standIn("pulumi.ts")} "$@"`);
+  fakeProgram("pulumi", `exec ${binaryPath("pulumi", "pulumi")} "$@"`);
+  fakeProgram("pulumi-language-nodejs", `exec node ${standIn("language-host.ts")} "$@"`);
   fakeProgram("pulumi-resource-command", `exec node ${standIn("command-provider.ts")} "$@"`);
   fakeProgram("pulumi-resource-kubernetes", `exec node -e '${provider}' -- "$@"`);
   const backend = temporaryDirectory();
   const env = {
     ...{
-      REAL_PULUMI: binaryPath("pulumi", "pulumi"),
       PULUMI_BACKEND_URL: `file://${backend}`,
       PULUMI_CONFIG_PASSPHRASE: "test",
     },

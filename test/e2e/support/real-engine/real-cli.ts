@@ -45,7 +45,8 @@ export class RealCli {
   /** @param release the current one is compiled from its Go module; conda-forge's package is much older */
   constructor(release: "current" | "packaged" = "current") {
     this.#isPackaged = release === "packaged";
-    this.#install("pulumi", nodeScript("pulumi.ts"));
+    this.#install("pulumi", `"${this.#isPackaged ? packagedCli : binaryPath("pulumi", "pulumi")}"`);
+    this.#install("pulumi-language-nodejs", nodeScript("language-host.ts"));
     for (const name of ["command", "docker"])
       this.#install(`pulumi-resource-${name}`, nodeScript(`${name}-provider.ts`));
     const sdk = (module: string) => `"$(node -p 'require.resolve("@pulumi/pulumi/cmd/${module}")')"`;
@@ -53,16 +54,13 @@ export class RealCli {
     const values =
       "JSON.stringify(Object.fromEntries(Object.entries(JSON.parse(fs.readFileSync(0))).map(([key, { value }]) => [key, value])))";
     const pack = `#!/bin/sh
-export PULUMI_NODEJS_STACK="$("$REAL_PULUMI" stack --show-name)" PULUMI_CONFIG="$("$REAL_PULUMI" config --json | node -p '${values}')"
+export PULUMI_NODEJS_STACK="$(pulumi stack --show-name)" PULUMI_CONFIG="$(pulumi config --json | node -p '${values}')"
 cd node_modules/quorum/policy && exec node ${sdk("run-policy-pack")} "$1" .
 `;
     writeFileSync(this.policyPack, pack, { mode: 0o755 });
     this.env = {
       ...fileLogin(),
       PATH: `${this.#folder}${delimiter}${process.env["PATH"] ?? ""}`,
-      REAL_PULUMI: this.#isPackaged ? packagedCli : binaryPath("pulumi", "pulumi"),
-      // The older release never runs the program to refresh or destroy, and rejects a language host there.
-      ...(this.#isPackaged && { REAL_PULUMI_RUNS_PROGRAM: "preview up" }),
       PULUMI_SKIP_UPDATE_CHECK: "true",
       PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "true",
       // A provider that is built from its Go module is older than the argument `enablePatchForce`.
