@@ -17,7 +17,7 @@ export function pulumiWriter(kubectl: Kubectl): RollbackWriter {
   return {
     revert: async (workload, { template, files }) => {
       const earlier = new LiveObjects(files);
-      await edit(kubectl, [...files, workload], (live) => {
+      await edit(kubectl, [workload, ...files], (live) => {
         const file = earlier.find(identityOf(live));
         if (file === undefined) return withTemplate(live, template);
         const restored = withContent(live, file);

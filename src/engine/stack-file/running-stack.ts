@@ -13,7 +13,12 @@ export class RunningStack extends Stack {
   constructor(config: PulumiConfig) {
     const { project, stack } = config;
     const file = join(workspace.root, `Pulumi.${stack}.yaml`);
-    super({ stack, source: { project: { name: project, defaults: {} }, file, text: "", values: sectionsOf(config) } });
+    const values = sectionsOf(config);
+    // An automatic rollback renders an earlier release from this source, which needs the project's values, such as its owner.
+    const defaults = Object.fromEntries(
+      Object.entries(config.values).filter(([key]) => key.startsWith(`${sectionPrefix}:`) && !(key in values)),
+    );
+    super({ stack, source: { project: { name: project, defaults }, file, text: "", values } });
     this.#config = config;
   }
 

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { diagnoseDuring } from "../../../src/engine/pulumi-cli/pulumi-diagnosis.ts";
 import { migrationAnnotation } from "../../../src/plan/jobs/index.ts";
@@ -30,6 +31,24 @@ test("a workload that the CLI has changed is diagnosed while it waits, and every
   const { lines } = await diagnoseDuring(runCli, read, { kubectl, services, log: reported.resolve });
   expect(await reported.promise).toMatch(/^web was killed at its memory limit; raise services\.web\.resources/);
   expect(lines.map((line) => line.slice(0, 14))).toEqual(["old was killed", "web was killed"]);
+});
+
+test("the CLI is stopped for a changed Deployment that is stuck beyond its deadline, which has then failed", async () => {
+  const { kubectl } = new FakeCluster([killed("web"), killed("old")]);
+  const conditions = [{ type: "Progressing", reason: "ProgressDeadlineExceeded" }];
+  const late = (app: string, generation: number) => ({
+    ...deployment(app, generation),
+    status: { observedGeneration: generation, conditions },
+  });
+  let reads = 0;
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => reads * 5000);
+  onTestFinished(() => clock.mockRestore());
+  const read = () =>
+    Promise.resolve([late("old", 1), reads++ < 15 ? deployment("web", Math.min(reads, 2)) : late("web", 2)]);
+  const runCli = (stuck: AbortSignal) => once(stuck, "abort").then(() => ({ failure: "cancelled", reads }));
+  const { result, failed } = await diagnoseDuring(runCli, read, { kubectl, log: () => undefined });
+  expect(result.reads).toBeGreaterThan(15);
+  expect(failed).toEqual([late("web", 2)]);
 });
 
 test("only a migration that has had no running pod for ten minutes gets a deadline, which ends the CLI's wait", async () => {

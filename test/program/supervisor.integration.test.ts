@@ -1,0 +1,66 @@
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { packageRoot } from "../../src/system/paths.ts";
+import { RealCli } from "../e2e/support/real-engine/real-cli.ts";
+import { fakeProgram } from "../support/fake-program.ts";
+import { sourceCopy } from "../support/installed-copy.ts";
+import { fakeKubectl } from "../support/served-programs.ts";
+import { broken } from "../support/stored-cluster.ts";
+import { temporaryDirectory } from "../support/temporary-files.ts";
+
+const runInClone = sourceCopy();
+const pulumi = join(import.meta.dirname, "../e2e/support/real-engine/pulumi.ts");
+
+/** Applies objects to the fake cluster. It fails at a broken one, and sends Ctrl-C to its CLI at one that asks for that. */
+const provider = `async function apply(outs) {
+  const input = JSON.stringify(outs);
+  child_process.execFileSync("kubectl", ["apply", "-f", "-"], { input });
+  if (input.includes("ctrl-c")) process.kill(process.ppid, "SIGINT");
+  if (/ctrl-c|${broken}/.test(input)) throw new Error("the provider gives up");
+  return { id: outs.metadata.name, outs };
+}
+const methods = { version: "4.34.2", create: (urn, inputs) => apply(inputs), update: (id, urn, olds, news) => apply(news) };
+require("${packageRoot}/node_modules/@pulumi/pulumi/provider/server.js").main(methods, process.argv.slice(1));`;
+
+test("under Pulumi's engine, a failed resource is rolled back and retried, and Ctrl-C leaves an unfinished release", async () => {
+  const { cluster } = await fakeKubectl();
+  const cli = new RealCli("packaged");
+  onTestFinished(() => cli.stop());
+  await cli.start("stand-in");
+  const plugin = fakeProgram("pulumi-resource-kubernetes", `exec node -e '${provider}' -- "$@"`);
+  const env = {
+    ...cli.env,
+    PATH: `${join(plugin, "..")}:${cli.env["PATH"]}`,
+    PULUMI_BACKEND_URL: `file://${temporaryDirectory()}`,
+    // A kubectl that was built for the local cluster would be preferred to the fake one.
+    XDG_CACHE_HOME: temporaryDirectory(),
+  };
+  const pod = { image: `busybox@sha256:${"a".repeat(64)}`, user: 1000 };
+  const run = async (line: string, V: string, jobs: object = {}) => {
+    const stack = {
+      ...{ edition: 4, platform: "shared", controlPlane: { mode: "existing", context: "team" } },
+      ...{ monitoring: { prometheus: { enabled: false } }, services: { web: { ...pod, port: 80, env: { V } } }, jobs },
+    };
+    const { text } = await runInClone(`${line} --stack live`, { "Pulumi.live.yaml": stack }, env, pulumi);
+    await expect.poll(() => cluster.objects.map(({ kind }) => kind), { timeout: 120_000 }).not.toContain("Lease");
+    return text;
+  };
+  const up = "up --yes --skip-preview";
+  const live = (kind: string, name: string) =>
+    JSON.stringify(cluster.objects.find((object) => object.kind === kind && object.metadata.name.endsWith(name)));
+
+  await run("stack init", "first");
+  expect(await run(up, "first")).toContain("release 1 is deployed");
+
+  await run(up, "second", { seed: { ...pod, command: [broken], calls: ["web"] } });
+  await expect.poll(() => live("ConfigMap", "shop-1.2"), { timeout: 120_000 }).toContain("failed");
+  expect(live("Deployment", "web")).toContain('"first"');
+
+  expect(await run(`${up} --target **:LimitRange::**`, "second")).toContain("release 3 is partly deployed");
+  expect(await run(up, "second")).toContain("release 4 is deployed");
+  expect(live("Deployment", "web")).toContain('"second"');
+
+  await run(up, "ctrl-c");
+  expect(live("ConfigMap", "shop-1.5")).toContain("unfinished");
+  expect(live("Deployment", "web")).toContain('"ctrl-c"');
+}, 600_000);
