@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
-import { type ProcessResult, runProcess } from "../../src/system/process.ts";
+import { type ProcessOptions, type ProcessResult, runProcess } from "../../src/system/process.ts";
 
 /** A small app that knows nothing of quorum. It answers with a greeting and its variables `DB_…`. */
 export const smallApp = (text: string, port: number): Record<string, string> => ({
@@ -43,7 +43,7 @@ export class UserRepository {
   }
 
   /** Runs a line as a user types it. */
-  tryShell(line: string): Promise<ProcessResult> {
+  tryShell(line: string, options: ProcessOptions = {}): Promise<ProcessResult> {
     // `npm test` describes the checkout in these.
     const ofCheckout =
       /^(npm_(package|lifecycle)_.*|npm_config_(local_prefix|allow_scripts)|INIT_CWD|NODE_COMPILE_CACHE|QUORUM_MAY_COMPILE)$/;
@@ -58,7 +58,7 @@ export class UserRepository {
       ...this.env,
       PATH: usersPath(this.env["PATH"]),
     } as Record<string, string | undefined>;
-    return runProcess("bash", ["-eo", "pipefail", "-c", line], { cwd: this.directory, env });
+    return runProcess("bash", ["-eo", "pipefail", "-c", line], { ...options, cwd: this.directory, env });
   }
 
   /** @returns its standard output @throws if it fails */

@@ -1,0 +1,113 @@
+import { afterAll, beforeAll, describe, expect, test, type TestContext } from "vitest";
+import { ensureImages } from "../../../src/local/local-images.ts";
+import { Repository } from "../../../src/oci/repository.ts";
+import { kubeconfig } from "../../e2e/support/quorum.ts";
+import { RealCli } from "../../e2e/support/real-engine/real-cli.ts";
+import { cases } from "../../model/cases.ts";
+import { drawSequences } from "../../model/draw.ts";
+import { deployFirst, runSequence, takeStep } from "../../model/sequence.ts";
+import { packageArchive } from "../../support/package-archive.ts";
+import { smallApp, UserRepository } from "../../support/user-repository.ts";
+import { type RealSettings, RealWorld } from "../support/real-world.ts";
+import type { Model } from "../../model/model.ts";
+import { podsOf } from "../../model/objects.ts";
+import { podSpecOf } from "../../../src/engine/kubernetes/live-fields.ts";
+import { dockerHost } from "../../../src/local/tools.ts";
+
+// The sequences and rules of test/model on the local cluster, with the installed package and Pulumi's real provider.
+// `-t plain:` selects an engine.
+
+const installed = new UserRepository("shop", smallApp("unused", 8080));
+const cli = new RealCli();
+let images: RealSettings["images"];
+let port = 9600;
+
+beforeAll(async () => {
+  await ensureImages(["busybox"], console.log);
+  const found = await new Repository("localhost:5000", "library/busybox").manifest("1.37.0");
+  const image = (tag: string) => `localhost:5000/library/busybox:${tag}@${found?.descriptor.digest}`;
+  images = [image("1.37.0"), image("1.37")];
+  await cli.start();
+  installed.env = { KUBECONFIG: kubeconfig };
+  await installed.shell(`git init --quiet && npm install -D ${await packageArchive()} && npx --no quorum init`);
+});
+
+afterAll(() => {
+  installed.remove();
+  cli.stop();
+});
+
+async function open(
+  engine: RealSettings["engine"],
+  { onTestFinished }: TestContext,
+  more: Partial<RealSettings> = {},
+): Promise<RealWorld> {
+  const world = new RealWorld({ engine, port: port++, images, installed, cli, ...more });
+  onTestFinished(() => world.remove());
+  await world.create();
+  return world;
+}
+
+const sequences = [
+  ...Object.entries(cases),
+  ["a change of the port, and its rollback", "up web.port=3000; rollback"],
+  ...drawSequences(10, Number(process.env["QUORUM_SEED"] ?? 1)).map((sequence, index) => [
+    `drawn ${index} (${sequence})`,
+    sequence,
+  ]),
+] as const;
+
+describe.each(["direct", "plain"] as const)("%s:", (engine) => {
+  for (const [name = "", sequence = ""] of sequences)
+    test.concurrent(name, async (context) => void (await runSequence(await open(engine, context), sequence)));
+});
+
+describe.concurrent("Pulumi's state:", () => {
+  const preview = (world: RealWorld) =>
+    world.repository.tryShell(`pulumi preview --expect-no-changes --stack ${world.stack}`);
+
+  for (const engine of ["plain", "cli"] as const)
+    for (const [next, step] of [
+      ["fixed", "up web.fault="],
+      ["reverted", "up api.v= web.host= worker.v=1"],
+    ] as const)
+      test(`a failed release that adds and removes objects is ${next} (${engine})`, async (context) => {
+        const world = await open(engine, context);
+        const failed = await runSequence(world, "up api.v=1 web.host=a.test worker.v= web.fault=500");
+        expect((await preview(world)).stdout).toMatch(/Deployment web-deployment update/);
+        await takeStep(world, failed, step);
+        expect(await preview(world)).toMatchObject({ code: 0 });
+      });
+
+  for (const [failure, sequence] of [
+    ["a rollout on which the provider gives up", "up db.v=1; up web.v=2 db.fault=crash"],
+    ["a failed migration", "up db.v=1; up worker.v=2 migrate.fault=crash"],
+  ] as const)
+    test(`${failure} is rolled back and recorded after Pulumi has ended`, async (context) => {
+      const world = await open("plain", context);
+      expect((await runSequence(world, sequence)).status?.text).toContain("release 2 serves");
+      expect((await world.run("history")).text).toMatch(/^\W*3 .*failed/m);
+    });
+
+  test("a built image is rolled back, and deployed by the next run", async (context) => {
+    const sections = { "quorum:images": { registry: "localhost:5000", builds: { sequences: { context: "app" } } } };
+    const world = await open("plain", context, { images: ["sequences", images[1]], sections });
+    const build = (version: number) =>
+      world.repository.write({ "app/Dockerfile": `FROM ${images[0]}\nENV BUILD=${version}\nUSER 1000\n` });
+    const imageOf = ({ objects }: Model) => podSpecOf(podsOf(objects, "worker")[0]!).containers[0]?.image;
+    world.repository.env["DOCKER_HOST"] = await dockerHost();
+    build(1);
+    const first = await deployFirst(world);
+    build(2);
+    const failed = await takeStep(world, first, "up web.fault=500");
+    expect(failed.last?.text).toMatch(/release 1 serves$/m);
+    expect(imageOf(await takeStep(world, failed, "up web.fault="))).not.toBe(imageOf(first));
+  });
+
+  test("quorum up cancels Pulumi at the progress deadline", async (context) => {
+    const world = await open("cli", context);
+    const failed = await runSequence(world, "up web.v=2 web.fault=crash");
+    expect(failed.last?.text).toMatch(/cancel[^]*release 1 serves/);
+    await takeStep(world, failed, "up web.fault=");
+  });
+});
