@@ -59,6 +59,8 @@ export interface AppImageArgs extends BuildKitSettings {
   readonly platforms?: readonly string[] | undefined;
   /** Whether the registry refuses to move a tag. Plain. @default false */
   readonly immutableTags?: boolean | undefined;
+  /** Any text. A new one builds the same files again, and with one, each build pulls its base images. Plain. @default none */
+  readonly rebuildId?: string | undefined;
   /** Build arguments. */
   readonly args?: Readonly<Record<string, pulumi.Input<string>>> | undefined;
   /** `sha256:…` of an existing image, which disables the build. Plain: it decides whether there is a build. */
@@ -138,11 +140,12 @@ export class AppImage extends pulumi.ComponentResource {
           password: pulumi.secret(credentials.password),
         },
       }),
+      ...(args.rebuildId !== undefined && { rebuildId: args.rebuildId }),
       ...(skipPush && { skipPush }),
       ...(inCluster && { registryNamespace: inCluster.namespace }),
     };
     const isPlainBuild = Object.keys(buildKit).length === 0 && !platformOf(args).includes(",");
-    if (isPlainBuild && args.immutableTags !== true && inCluster === undefined) {
+    if (isPlainBuild && args.immutableTags !== true && inCluster === undefined && args.rebuildId === undefined) {
       const image = new docker.Image(`${name}-image`, inputs, { parent: this });
       return { resource: image, repoDigest: image.repoDigest };
     }
@@ -189,6 +192,7 @@ function contentReference(args: AppImageArgs): pulumi.Output<string> {
       target,
       additionalContexts: resolveContexts(".", args.additionalContexts),
       append: args.append,
+      rebuildId: args.rebuildId,
     };
     return `${repository}:${contentTag({ ...inputs, args: values }, secretArgs, repository)}`;
   });

@@ -17,6 +17,8 @@ export interface BuildInputs {
   readonly additionalContexts?: Readonly<Record<string, string>> | undefined;
   /** Instructions after those of the built stage. */
   readonly append?: readonly string[] | undefined;
+  /** Distinguishes a rebuild from earlier images of the same files. */
+  readonly rebuildId?: string | undefined;
 }
 
 /** The variable in which `quorum build-image` gets the inputs of an image, as JSON. */
@@ -50,6 +52,7 @@ export function contextHash(inputs: BuildInputs, only?: ReadonlySet<string>): st
   part(hash, "platform", inputs.platform ?? "");
   part(hash, "target", inputs.target ?? "");
   part(hash, "dockerfile", readFileSync(inputs.dockerfile));
+  if (inputs.rebuildId !== undefined) part(hash, "rebuild", inputs.rebuildId);
   for (const instruction of inputs.append ?? []) part(hash, "append", instruction);
   addDirectory(hash, inputs.context, "", ignoreRules(inputs.context, inputs.dockerfile), only);
   for (const [name, source] of Object.entries(inputs.additionalContexts ?? {}).sort(([a], [b]) => (a < b ? -1 : 1))) {

@@ -111,6 +111,7 @@ export const commands: Readonly<Record<string, Command>> = {
       "allow-empty-volumes",
       "set-secrets",
       ...overRunning,
+      "rebuild",
       "target",
       "json",
       "images-from",

@@ -17,6 +17,7 @@ import { buildArgs } from "./build-args.ts";
 import { createProvider } from "./cluster/cluster-provider.ts";
 import { isShippedPage, pageContext, preparePage, reservePageContext } from "./dashboards-page.ts";
 import { stateInContext } from "./state-in-context.ts";
+import { currentRebuilds } from "../config/rebuilds.ts";
 
 /** Shared inputs of all parts of the stack. */
 export interface StackContext {
@@ -93,13 +94,15 @@ function stackImages({ images }: StackConfig, stack: string, nodes: LocalNodes |
   const thirdParty = (name: string) => imageReference(images.catalog, name, images.mirror);
   const repository = ownRepository(images.registry);
   const builds = Object.keys(images.builds);
+  const rebuilds = new Map(Object.entries(currentRebuilds()?.ids ?? {}));
   const declare = (inCluster?: RegistryInCluster): AppImages =>
     new AppImages("images", {
-      builds: mapValues(images.builds, (build) => ({
+      builds: mapValues(images.builds, (build, name) => ({
         ...build,
         inCluster,
         ...(build.digest === undefined && {
           args: buildArgs(build, images),
+          rebuildId: rebuilds.get(name),
           immutableTags: images.immutableTags,
           ...(isShippedPage(build) && { context: pageContext, dockerfile: undefined }),
         }),

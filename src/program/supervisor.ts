@@ -13,6 +13,7 @@ import type { DeployOptions } from "./deploy-types.ts";
 import { knownCluster, knownValue } from "./known-value.ts";
 import { secretKeys } from "./load-config.ts";
 import type { RunAnnotations } from "./run-annotations.ts";
+import { type Rebuilds, setRebuilds } from "../config/rebuilds.ts";
 
 /** Pulumi's language host kills a program 5 s after it has interrupted it. */
 const lingerMilliseconds = 4000;
@@ -55,6 +56,8 @@ export interface SupervisorMessage {
   readonly log?: string;
   /** The checks have passed. */
   readonly passed?: RunAnnotations;
+  /** Sent with `passed`, before the program declares its images. */
+  readonly rebuilds?: Rebuilds | undefined;
   /** A rollout has failed, although the provider still waits for it. */
   readonly stop?: true;
   readonly error?: string;
@@ -116,13 +119,17 @@ export class Supervisor {
       const {
         log,
         passed,
+        rebuilds,
         stop,
         error = failure,
       } = parseJson(line, "the output of quorum supervise") as SupervisorMessage;
       const [, warning] = /^(?:warning: |(?=advisory: ))(.*)/s.exec(log ?? "") ?? [];
       if (log !== undefined && this.#isLeaving) console.error(log);
       else if (log !== undefined) void (warning === undefined ? pulumi.log.info(log) : pulumi.log.warn(warning));
-      if (passed !== undefined) this.#onPassed(passed);
+      if (passed !== undefined) {
+        setRebuilds(rebuilds);
+        this.#onPassed(passed);
+      }
       if (stop === true) this.#stop();
       failure = error;
     }

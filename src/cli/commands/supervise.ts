@@ -24,6 +24,7 @@ import type { Run } from "../../operations/stack/run.ts";
 import { offNodesOf } from "../../operations/deploy/unchanged-hosts.ts";
 import { interrupt } from "../../system/process.ts";
 import type { Deployment } from "../../operations/deploy/deployment.ts";
+import { currentRebuilds } from "../../config/rebuilds.ts";
 
 const send = (message: SupervisorMessage): void => void process.stdout.write(`${JSON.stringify(message)}\n`);
 const nothing = (): undefined => undefined;
@@ -78,7 +79,7 @@ function openChannel(): Channel {
     messages: read(),
     proceed: (passed) => {
       isWriting = true;
-      send({ passed });
+      send({ passed, rebuilds: currentRebuilds() });
     },
   };
 }

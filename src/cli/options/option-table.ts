@@ -123,6 +123,12 @@ export const optionTable = {
   },
   "allow-older": { type: "boolean", help: "deploy a checkout that does not have the commit that the stack runs" },
   build: { type: "boolean", help: "build the working directory, although the stack runs promoted images" },
+  rebuild: {
+    type: "string",
+    multiple: true,
+    value: "IMAGE",
+    help: "build this image again, on a fresh base and without the cache; can be repeated",
+  },
   "older-than": {
     type: "string",
     value: "AGE",

@@ -4,7 +4,7 @@ import { pathFrom } from "../../system/files.ts";
 import { ignoreRules } from "../../../components/image/ignore-rules.ts";
 import { fromHome } from "../../config/home-path.ts";
 import { attempt } from "../../plan/util/index.ts";
-import { contextsOf, type ImageJob } from "./image-job.ts";
+import { contextsOf, type ImageJob, isRebuilding } from "./image-job.ts";
 
 /** The options of `docker build` that describe the build, and its context. */
 export function buildArguments(job: ImageJob, root: string, defaultNetwork: string | undefined): string[] {
@@ -21,6 +21,9 @@ export function buildArguments(job: ImageJob, root: string, defaultNetwork: stri
   );
   return [
     ...["--file", inputs.dockerfile],
+    // A machine that still has the old base would otherwise undo the rebuild with the next change of a file.
+    ...(inputs.rebuildId === undefined ? [] : ["--pull"]),
+    ...(isRebuilding(job) ? ["--no-cache"] : []),
     ...each("--build-arg", args),
     ...(inputs.platform === undefined ? [] : ["--platform", inputs.platform]),
     ...(inputs.target === undefined ? [] : ["--target", inputs.target]),

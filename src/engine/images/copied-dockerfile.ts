@@ -2,7 +2,7 @@ import { copyFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isContextUrl } from "../../../components/image/context-hash.ts";
 import { ensureDir } from "../../system/paths.ts";
-import { type ImageJob, randomTag } from "./image-job.ts";
+import { type ImageJob, isRebuilding, randomTag } from "./image-job.ts";
 
 /** The job with a changed copy of its Dockerfile in `directory`. */
 function withCopy(job: ImageJob, directory: string, change: (text: string) => string): ImageJob {
@@ -47,5 +47,11 @@ export function withContextImages(job: ImageJob, directory: string): ContextImag
   const copy = withCopy(job, join(directory, "contexts"), (text) =>
     text.replace(source, (name) => images.get(name) ?? name),
   );
-  return { job: { ...copy, inputs: { ...copy.inputs, additionalContexts: undefined } }, builds };
+  // With `--pull`, Docker would look for the images of directories in a registry.
+  if (builds.size > 0 && isRebuilding(job))
+    throw new Error(
+      `${job.imageName} has additionalContexts, with which this Docker cannot pull a fresh base; use Docker 23 or later for --rebuild`,
+    );
+  const rebuildId = builds.size > 0 ? undefined : job.inputs.rebuildId;
+  return { job: { ...copy, inputs: { ...copy.inputs, additionalContexts: undefined, rebuildId } }, builds };
 }

@@ -8,6 +8,7 @@ import { Repository } from "../../oci/repository.ts";
 import { stateInContext } from "../../program/state-in-context.ts";
 import type { Workspace } from "../../system/files.ts";
 import { isSecret, type Registration } from "../runtime/registration.ts";
+import { currentRebuilds } from "../../config/rebuilds.ts";
 
 export type ImageResource = Pick<Registration, "name" | "inputs" | "secretPaths">;
 
@@ -45,6 +46,7 @@ export function readJob(resource: ImageResource, { root, stateDir }: Workspace):
     target: text(build["target"]),
     additionalContexts: resolveContexts(root, buildKit.additionalContexts),
     append: buildKit.append,
+    rebuildId: text(resource.inputs["rebuildId"]),
   };
   for (const each of contextsOf(inputs)) {
     const problem = stateInContext(each, stateDir);
@@ -77,6 +79,10 @@ export function contextsOf({
   const others = Object.values(additionalContexts).filter((source) => !isContextUrl(source));
   return [{ context, dockerfile }, ...others.map((each) => ({ context: each, dockerfile: join(each, "Dockerfile") }))];
 }
+
+/** Whether this run makes the rebuild, rather than building changed files after it. */
+export const isRebuilding = ({ inputs }: ImageJob): boolean =>
+  inputs.rebuildId !== undefined && inputs.rebuildId === currentRebuilds()?.newId;
 
 /** A tag that no content has, so that no later run reuses its image. */
 export const randomTag = (): string => `ctx-${randomBytes(20).toString("hex")}`;

@@ -14,6 +14,7 @@ import { printOutputs } from "./print-outputs.ts";
 import { omitKnownAdvice } from "../releases/known-advice.ts";
 import type { AppSource, Caller, Deployment, DeployRun } from "./deployment.ts";
 import { resolveApp } from "./resolve-app.ts";
+import { chooseRebuilds } from "../images/choose-rebuilds.ts";
 
 /** A step returns a new run if it changes the stack's configuration, or has a result for later steps. */
 type Step =
@@ -48,6 +49,7 @@ const rows: readonly Row[] = [
   { step: steps.selectEngine, except: ["pulumi", "dev"], preview: "same" },
   { step: omitKnownAdvice, except: ["pulumi"], preview: "skip" },
   { step: steps.checkHandover, except: ["pulumi"], preview: "same" },
+  { step: chooseRebuilds, from: newApp, preview: "same" },
   { step: chooseSecrets, from: newApp, except: ["pulumi"], preview: previewSecrets },
   // Images that already run need no signature, and their registry may have been on the host that is lost.
   { step: steps.verifySignatures, from: [...newApp, "release"], preview: steps.previewSignatures },

@@ -3,8 +3,9 @@ import type { CheckoutArguments } from "../releases/check-checkout.ts";
 import type { Counts, Engine, Outputs } from "../../engine/engine.ts";
 import type { HostCheck } from "../hosts/host-check.ts";
 import type { Problem } from "../../plan/util/index.ts";
+import type { RebuildArguments } from "../images/choose-rebuilds.ts";
 
-export type DeployArguments = CheckoutArguments & Flags<"set-secrets">;
+export type DeployArguments = CheckoutArguments & RebuildArguments & Flags<"set-secrets">;
 
 /** Where a deployment gets its services, jobs and images. Hosts always come from the stack file. */
 export type AppSource =

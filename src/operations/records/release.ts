@@ -37,6 +37,8 @@ export interface Release {
   readonly checkout?: Checkout | undefined;
   /** The stack or the file that its images were promoted from. */
   readonly promotedFrom?: string | undefined;
+  /** The ID of the last `up --rebuild` of each image, by name. */
+  readonly rebuilds?: Readonly<Record<string, string>> | undefined;
   /** The version of each stored secret, by its key. It discloses nothing of the value. */
   readonly secrets?: Readonly<Record<string, string>> | undefined;
   /** The hashes of the advice that its latest deployment had. */

@@ -41,6 +41,8 @@ import {
 import { planOutline } from "../records/plan-outline.ts";
 import { podsLine, readReadyPods, type ReadyPods } from "./ready-pods.ts";
 import type { RolloutRecord } from "../../engine/rollout/release-history.ts";
+import { currentRebuilds } from "../../config/rebuilds.ts";
+import { recheckRebuilds } from "../images/choose-rebuilds.ts";
 
 /** The stored release of a run that has no result yet. */
 interface Started {
@@ -102,6 +104,7 @@ async function startRelease(run: Run, rollout: Rollout, begun: Started | undefin
   const readable = earlier.flatMap((object) => attempt(() => parseRelease(object)) ?? []);
   const [running] = await withApps(kubectl, id, readable.filter(({ result }) => result === "deployed").slice(0, 1));
   await recheckCheckout(run, running);
+  recheckRebuilds(readable);
   const images = imagesOf(config, rollout.images ?? Object.values(running?.images ?? {}));
   const content = { ...contentOf(run, config, images, readable), outline: planOutline(config) };
   const changes = running && releaseChanges(running, content);
@@ -157,11 +160,13 @@ function contentOf(
   const running = earlier.find(({ result }) => result === "deployed");
   const own = (release: Pick<Release, "images">) => withoutKeys(digestsOf(release), pageImage);
   const withSameImages = earlier.find((release) => isDeepStrictEqual(own(release), own({ images })));
+  const rebuilds = currentRebuilds()?.ids ?? (withSameImages ?? running)?.rebuilds ?? {};
   return {
     config,
     app,
     appNamespace: isDeepStrictEqual(app, appOf(config)) ? undefined : namespaces.apps,
     images,
+    rebuilds: Object.keys(rebuilds).length === 0 ? undefined : rebuilds,
     advice: run.advice === undefined ? running?.advice : [...run.advice.all].sort(),
     secrets: run.secretVersions ?? running?.secrets,
     checkout: restores === undefined ? (run.checkout ?? running?.checkout) : restores.checkout,

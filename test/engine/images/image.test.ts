@@ -7,13 +7,14 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Workspace } from "../../../src/system/files.ts";
 import { contextHash } from "../../../components/image/context-hash.ts";
 import { ImageProvider } from "../../../src/engine/images/image.ts";
-import { toolCluster } from "../../../src/local/tool-clusters.ts";
+import { toolCluster, type ToolCluster } from "../../../src/local/tool-clusters.ts";
 import { digestOfBytes } from "../../../src/oci/repository.ts";
 import { type Registration, unknown } from "../../../src/engine/runtime/registration.ts";
 import { registration } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { setRebuilds } from "../../../src/config/rebuilds.ts";
 
 const digest = `sha256:${"a".repeat(64)}`;
 
@@ -120,6 +121,21 @@ describe("an image", () => {
     writeFileSync(join(workspace.root, "app/main.ts"), "2");
     await maker(workspace).maker.make(image(host));
     expect(read(workspace, "docker.log")).not.toBe(calls);
+  });
+
+  test("gets a new name with a rebuild, so that nodes which load images replace it", async () => {
+    const workspace = checkout();
+    fakeProgram("docker", docker(workspace, '[ "$1" != image ] || exit 1'));
+    setRebuilds({ ids: { app: "new" }, newId: "new" });
+    onTestFinished(() => setRebuilds(undefined));
+    const images = new ImageProvider({
+      ...{ workspace, preview: false, log: () => undefined },
+      docker: () => Promise.resolve({ path: "docker", host: undefined }),
+      loadsInto: { tool: "Docker Desktop" } as ToolCluster,
+    });
+    for (const rebuildId of [undefined, "new"]) await images.make(image(nowhere, { rebuildId }));
+    expect(new Set(images.results.map(({ reference }) => reference)).size).toBe(2);
+    expect(read(workspace, "docker.log").match(/--pull --no-cache/g)).toHaveLength(1);
   });
 
   test("is reported on every up, since the run that pushed it may have ended early, and never in a preview", async () => {

@@ -12,6 +12,7 @@ import { freePort } from "../../support/free-port.ts";
 import { type CommandRun, installedCopy } from "../../support/installed-copy.ts";
 import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
+import { releaseLabel } from "../../../src/engine/inventory/inventory.ts";
 
 const runInClone = installedCopy();
 
@@ -67,7 +68,10 @@ esac
 PATH='${process.env["PATH"] ?? ""}' exec kubectl "$@"`,
   );
   fakeProgram("ssh-keygen", "");
-  fakeProgram("docker", `[ "$1" != build ] || echo build >> ${events}\n${docker}`);
+  fakeProgram(
+    "docker",
+    `[ "$1" != build ] || echo build $(printf '%s\\n' "$@" | grep -xE -e '--(pull|no-cache)') >> ${events}\n${docker}`,
+  );
   const repository = new Repository(`127.0.0.1:${port}`, "quorum/web");
   const named = (name: RegExp) => cluster.objects.filter(({ kind, metadata }) => name.test(`${kind}/${metadata.name}`));
   const digest = (): string => /sha256:\w+/.exec(JSON.stringify(named(/^Deployment\/web$/)))?.[0] ?? "";
@@ -184,4 +188,34 @@ await repairRegistry({ stack: new Stack({ stack: "live" }), log: console.log });
   const outside = { ...stack, images: { registry: `127.0.0.1:${server.port}`, builds: { web: pinned } } };
   expectOutput(await run(up, "one", { "Pulumi.live.yaml": outside }), "is deployed");
   expect(named(/built-images/)).toEqual([]);
+});
+
+test("other clones keep a rebuilt image until a rollback restores the earlier one", async () => {
+  const { cluster, run, events, pull, digest } = await newServer();
+  const up = "up --stack live";
+  await run(up, "one");
+  const first = digest();
+  expectOutput(await run(`${up} --rebuild shop`, "one"), '--rebuild is "shop", but this run builds only web', 1);
+  expectOutput(await run(`${up} --rebuild web`, "one"), "release 2 is deployed");
+  const rebuilt = digest();
+  expect(events()).toEqual(["build --pull --no-cache"]);
+  expect(rebuilt).not.toBe(first);
+  expect([(await run(up, "one")).code, events(), digest()]).toEqual([0, [], rebuilt]);
+
+  // As if the rebuild had come while this run was being prepared.
+  const respond = cluster.kubectl.bind(cluster);
+  cluster.kubectl = (args, input) => {
+    if (input.includes('"Lease"')) cluster.kubectl = respond;
+    return respond(
+      args.map((word) => word.replace(`${releaseLabel}=live`, `${releaseLabel}=none`)),
+      input,
+    );
+  };
+  expectOutput(await run(up, "one"), "this run has missed the rebuild of web", 3);
+  expect(digest()).toBe(rebuilt);
+  await run(up, "two");
+  expect(events()).toEqual(["build --pull"]);
+
+  expectOutput(await run("rollback 1 --stack live", "one"), "release 4 is deployed");
+  expect([(await run(up, "one")).code, events(), digest(), await pull()]).toEqual([0, [], first, ["base", "one"]]);
 });
