@@ -13,15 +13,17 @@ import { parseQuantity } from "../../plan/objects/index.ts";
 import { claimUsers } from "../../plan/workloads/index.ts";
 import { knownImages } from "../../config/read-known-images.ts";
 import { unknownPaths } from "../runtime/registration.ts";
+import type { ServedRelease } from "./release-history.ts";
 
 /** A failed run, and the release to which its app returns. */
-export interface FailedRun {
+export interface FailedRun extends Pick<ServedRelease, "members" | "until"> {
   readonly plan: Pick<ChangePlan, "changes" | "removals">;
   /** Whether the plan has only the objects of `--target`. */
   readonly isTargeted: boolean;
   /** The objects of the release. */
   readonly released: readonly DesiredObject[];
-  readonly members: ReadonlySet<string>;
+  /** Whether an object has the placeholder of a secret whose value is not known here. */
+  readonly lacksSecret: (desired: DesiredObject) => boolean;
   /** The objects of both, as the cluster has them now. */
   readonly live: LiveObjects;
   /** The workloads that were good before the run, by key. */
@@ -58,12 +60,14 @@ export function memberOf({ kind, metadata: { name, labels = {} } }: KubeObject):
  * @throws if only `rollback` can restore the release safely
  */
 export function planRestore(run: FailedRun): RestorePlan {
-  const { plan, live, members } = run;
+  const { plan, live, members, until } = run;
   const released = new Map(run.released.map((desired) => [desired.key, desired]));
   const changes = new Map(plan.changes.map((change) => [change.desired.key, change]));
+  // An older object is the release's own, even if another version of quorum or another section no longer renders it.
+  const isLater = ({ metadata }: KubeObject) => until !== undefined && String(metadata["creationTimestamp"]) >= until;
   const leftovers = deletedOf(plan.removals)
     .flatMap((entry) => (entry.byUser === true ? [] : (live.find(entry) ?? [])))
-    .filter((object) => members.has(memberOf(object)));
+    .filter((object) => members.has(memberOf(object)) && isLater(object));
   const present = [
     ...plan.changes.flatMap(({ desired, object }) => (desired.byUser ? [] : (live.find(identityOf(object)) ?? []))),
     ...leftovers,
@@ -138,10 +142,15 @@ function restoredObject(desired: DesiredObject, change: ObjectChange | undefined
   if (mounts.length > 0) throw new Error(`another workload may have the volumes of ${identity.name}`);
   const good = run.before.get(key);
   const file = [...run.before.values()].flatMap(({ files }) => files).find((each) => keyOfObject(each) === key);
-  const known = good ? withTemplate(object, good.template) : file ? withContent(object, file) : object;
   const earlier = change?.live ?? now;
+  // Of the platform's Secrets, some are derived from values that only Pulumi can decrypt.
+  const isIntact = run.until === undefined || !run.members.has(memberOf(object));
+  const content = file ?? (object.kind === "Secret" && isIntact ? earlier : undefined);
+  const known = good ? withTemplate(object, good.template) : content ? withContent(object, content) : object;
   const lost = unknownPaths(known).filter((path) => run.inherited.has(key) || valueAt(earlier, path) === undefined);
   if (lost.length > 0)
     throw new Error(`${list(lost.map((path) => path.join(".")))} of ${describe(identity)} is not known here`);
-  return candidateOf({ ...desired, object: fillUnknowns(known, earlier) as KubeObject }, now).dryRun;
+  const filled = { ...desired, object: fillUnknowns(known, earlier) as KubeObject };
+  if (run.lacksSecret(filled)) throw new Error(`a secret of ${describe(identity)} is not known here`);
+  return candidateOf(filled, now).dryRun;
 }

@@ -28,6 +28,8 @@ export interface ServedRelease {
   readonly config: () => Promise<PulumiConfig>;
   /** The names of the services and jobs of this release, of all later ones, and of the run. */
   readonly members: ReadonlySet<string>;
+  /** When the next release was stored, by the cluster's clock; undefined if the run is that one. */
+  readonly until: string | undefined;
 }
 
 /** What a rollout has left in the cluster so far. */

@@ -181,13 +181,18 @@ function wereDown(workloads: readonly KubeObject[]): string {
 /** Waits for workloads that may only be starting, and names the cause of those that are not. */
 async function warnOfDown(workloads: readonly KubeObject[], settings: WaitSettings): Promise<void> {
   const quiet = { ...settings, answers: undefined, failsFast: true, onDiagnoses: () => undefined };
-  await waitUntilReady(workloads, quiet).catch((error: unknown) => {
+  await waitUntilReady(workloads, quiet).catch(async (error: unknown) => {
     if (!(error instanceof NotReadyError)) throw error;
     settings.log(
       [
         `warning: ${wereDown(error.objects)}, and this run has not changed that:`,
         ...error.message.split("\n").slice(1),
       ].join("\n"),
+    );
+    const named = error.objects.map(keyOfObject);
+    await warnOfDown(
+      workloads.filter((object) => !named.includes(keyOfObject(object))),
+      settings,
     );
   });
 }

@@ -14,6 +14,7 @@ import { deletedOf } from "../inventory/removals.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
 import { LiveObjects } from "../kubernetes/kubectl.ts";
 import { readinessOf } from "../kubernetes/readiness.ts";
+import { placeholderFinder } from "../session/render-program.ts";
 
 export interface UndoSettings extends RollbackSettings {
   /** @default every workload must become ready, and only templates and files are rolled back */
@@ -65,9 +66,10 @@ async function restoreServed(
 ): Promise<RestoredApp | undefined> {
   const { history: { served } = {}, render, isTargeted = false, before } = settings;
   if (!served || !render || !plan.changes.some(({ object }) => followsRelease(object))) return undefined;
-  const released = await render(await served.config());
+  const config = await served.config();
+  const [released, lacksSecret] = [await render(config), placeholderFinder(config.secretKeys)];
   const keys = { inherited: new Set(scope.inherited.keys()), failed: new Set(failed.map(keyOfObject)) };
-  return restoreApp({ plan, isTargeted, released, members: served.members, before, ...keys }, settings);
+  return restoreApp({ ...served, plan, isTargeted, released, lacksSecret, before, ...keys }, settings);
 }
 
 /**

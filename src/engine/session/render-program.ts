@@ -59,7 +59,7 @@ export async function render(session: Pick<Session, "config" | "program" | "log"
 }
 
 /** Finds objects with placeholders: a user's own string may contain `unset:` too. */
-function placeholderFinder(secretKeys: readonly string[]): (desired: DesiredObject) => boolean {
+export function placeholderFinder(secretKeys: readonly string[]): (desired: DesiredObject) => boolean {
   const placeholders = [zeroDigest, ...secretKeys.map((key) => `unset:${key.replace(`${sectionPrefix}:`, "")}`)];
   const isIn = (text: string) => placeholders.some((placeholder) => text.includes(placeholder));
   return ({ object }) => {

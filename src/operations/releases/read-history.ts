@@ -3,7 +3,7 @@ import type { Run } from "../stack/run.ts";
 import type { ReleaseHistory } from "../../engine/rollout/release-history.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
 import { listReleases, noneIfForbidden, withApps } from "../records/release-store.ts";
-import { hasServed, parseRelease, type Release } from "../records/release.ts";
+import { hasServed, parseRelease, type Release, releaseNumberOf } from "../records/release.ts";
 import { isRollback } from "../../config/rollback-run.ts";
 import type { PulumiConfig } from "../../engine/stack-file/read-stack.ts";
 import { imageLocation, unrecordedImages } from "../records/running-release.ts";
@@ -38,6 +38,8 @@ export async function readHistory(run: Run, needsAll: boolean): Promise<ReleaseH
       ...config.jobs,
     }),
   );
+  const next = stored.find((object) => releaseNumberOf(object) === recent.at(-2)?.number);
+  const until = next?.metadata["creationTimestamp"] as string | undefined;
   const configOf = async (release: Release): Promise<PulumiConfig> => {
     const [whole = release] = await withApps(kubectl, id, [release]);
     return (await import("./restore-release.ts")).servedConfig(run, whole);
@@ -49,6 +51,6 @@ export async function readHistory(run: Run, needsAll: boolean): Promise<ReleaseH
       served !== undefined && unrecordedImages([workload], imageLocation(config), served).length > 0,
     restores,
     needsAll,
-    served: served && mayReturn ? { members: new Set(members), config: () => configOf(served) } : undefined,
+    served: served && mayReturn ? { members: new Set(members), until, config: () => configOf(served) } : undefined,
   };
 }

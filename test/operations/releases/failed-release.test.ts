@@ -156,3 +156,10 @@ test("a 503 fails a release without a health check, and passes once the advised 
   expect(await run("up", 0, { web: web(closed) })).toContain("warning: the new pods of web answer GET / with 503");
   await run("rollback", 0);
 });
+
+test("a failed move to another namespace deletes nothing that serves", async () => {
+  const { run, objects } = await deployed({ web: web(), worker: worker() });
+  const before = objects();
+  await run("up", 1, { web: web(crash), worker: worker() }, { namespaces: { apps: "shop" } });
+  expect(objects()).toMatchObject(before);
+});
