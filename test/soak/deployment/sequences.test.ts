@@ -20,6 +20,7 @@ import { dockerHost } from "../../../src/local/tools.ts";
 const installed = new UserRepository("shop", smallApp("unused", 8080));
 const cli = new RealCli();
 let images: RealSettings["images"];
+let started: Promise<void> | undefined;
 let port = 9600;
 
 beforeAll(async () => {
@@ -27,7 +28,6 @@ beforeAll(async () => {
   const found = await new Repository("localhost:5000", "library/busybox").manifest("1.37.0");
   const image = (tag: string) => `localhost:5000/library/busybox:${tag}@${found?.descriptor.digest}`;
   images = [image("1.37.0"), image("1.37")];
-  await cli.start();
   installed.env = { KUBECONFIG: kubeconfig };
   await installed.shell(`git init --quiet && npm install -D ${await packageArchive()} && npx --no quorum init`);
 });
@@ -42,6 +42,7 @@ async function open(
   { onTestFinished }: TestContext,
   more: Partial<RealSettings> = {},
 ): Promise<RealWorld> {
+  if (engine !== "direct") await (started ??= cli.start());
   const world = new RealWorld({ engine, port: port++, images, installed, cli, ...more });
   onTestFinished(() => world.remove());
   await world.create();
