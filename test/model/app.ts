@@ -29,6 +29,8 @@ export function edit(settings: Settings, changes: readonly string[]): Settings {
   const exists = (name = "") => name === "nightly" || edited[`${name}.v`] !== undefined;
   const applies = ([key, value]: [string, string | undefined]) => {
     const [name, setting] = key.split(".");
+    // The pods of a Deployment cannot share a claim.
+    if (setting === "replicas" && name !== "db" && edited[`${name}.mount`]) return false;
     return exists(name) && (setting !== "calls" || exists(value)) && (setting !== "size" || edited[`${name}.mount`]);
   };
   return present(Object.fromEntries(Object.entries(edited).filter(applies)));

@@ -26,6 +26,10 @@ export interface Model {
   readonly releases: ReadonlyMap<number, Release>;
   /** The number of the last deployed release. */
   readonly deployed: number;
+  /** The release that last served. It is an earlier one after a rollback that has failed only for damaged data. */
+  readonly served: number;
+  /** Whether a run has restored a release, and has failed as a service did not recover. Its repetition fails too. */
+  readonly isStillDown?: boolean;
   /** The values that the pods' secret may have: the last one that was deployed, and those that were set since. */
   readonly secrets: readonly string[];
   /** The claims and pods with damaged data. */

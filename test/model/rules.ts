@@ -1,7 +1,7 @@
 // What must be true after every step of every sequence. A rule yields a sentence for each violation.
 import { isDeepStrictEqual } from "node:util";
 import { isReady } from "../support/running-cluster/kubelet.ts";
-import { mistyped, servicesOf, type Settings } from "./app.ts";
+import { mistyped, services, servicesOf, type Settings } from "./app.ts";
 import type { Model, Outcome, Release } from "./model.ts";
 import {
   dataOf,
@@ -33,6 +33,13 @@ const rules: Readonly<Record<string, (outcome: Outcome) => Problems>> = {
         const problems = rest.startsWith(" ") ? otherPods(after, release, rest) : otherObjects(outcome, release, rest);
         for (const problem of problems) yield `${speaker} says "${claim}", but ${problem}`;
       }
+    if (
+      run?.code === 0 &&
+      outcome.wish !== undefined &&
+      unreadyIn(after.objects).length === 0 &&
+      !new RegExp(`release ${after.deployed}\\b.* serves`).test(after.status?.text ?? "")
+    )
+      yield `status does not say that release ${after.deployed} serves`;
     if (after.status?.code === 0)
       for (const name of unreadyIn(after.objects)) yield `status exits with 0, but ${name} is not ready`;
   },
@@ -91,33 +98,29 @@ const rules: Readonly<Record<string, (outcome: Outcome) => Problems>> = {
 export const brokenRules = (outcome: Outcome): string[] =>
   Object.entries(rules).flatMap(([rule, check]) => [...check(outcome)].map((problem) => `${rule}: ${problem}`));
 
-/**
- * All that may differ from a release that is deployed or serves. Claims, Secrets and one-off Jobs are not compared at all.
- *
- * @param named the text in which the output names the exceptions
- */
-function isException(
-  { kind, owner, path, expected }: Difference,
-  release: Settings,
-  now: Settings,
-  named: string,
-): boolean {
-  const isNamed = (name: string) => new RegExp(`\\b${name}\\b`).test(named);
-  const hasNewClaim = now[`${owner}.mount`] !== undefined && release[`${owner}.mount`] === undefined;
-  return (
-    // Secrets keep their values, and a restart is no release.
-    /(secret-hash|restartedAt)$/.test(path) ||
-    // A claim that was added later stays mounted, which decides how pods are replaced.
-    (hasNewClaim &&
-      (/\.(strategy|minReadySeconds|initialDelaySeconds|fsGroupChangePolicy)\b/.test(path) ||
-        (path.endsWith("volume-data") && expected === undefined))) ||
-    // A database, a service with `rollback: false`, or one that was added with a claim, with its connections.
-    isNamed(owner) ||
-    (kind === "NetworkPolicy" &&
-      servicesOf(now).some(
-        (name) => isNamed(name) && [now, release].some((settings) => areConnected(settings, name, owner)),
-      ))
-  );
+const mentions = (text: string, name: string): boolean => new RegExp(`\\b${name}(?![\\w-])`).test(text);
+
+/** The services and jobs that may differ from a release that is deployed or serves, if the output names them in this text. */
+function keptIn(named: string, release: Settings, now: Settings): string[] {
+  const mayStay = (name: string) =>
+    name === "db" ||
+    name === "migrate" ||
+    now[`${name}.rollback`] === "false" ||
+    (now[`${name}.mount`] !== undefined && release[`${name}.v`] === undefined) ||
+    // Pulumi's state has what a failed release has added, so that is only stopped.
+    mentions(/objects of .* unused/.exec(named)?.[0] ?? "", name);
+  const text = named.replaceAll(/\w+ does not work/g, "");
+  return [...services, "migrate", "nightly"].filter((name) => mayStay(name) && mentions(text, name));
+}
+
+/** Claims, Secrets and one-off Jobs are not compared at all. */
+function isException({ kind, owner, path }: Difference, kept: readonly string[], both: readonly Settings[]): boolean {
+  // Secrets keep their values, and a restart is no release.
+  if (/(secret-hash|restartedAt)$/.test(path) || kept.includes(owner)) return true;
+  // What is kept still needs its connections.
+  const isOf = (name: string) =>
+    owner.includes("-old-") || both.some((settings) => areConnected(settings, name, owner));
+  return kind === "NetworkPolicy" && kept.some(isOf);
 }
 
 function areConnected(settings: Settings, service: string, other: string): boolean {
@@ -129,14 +132,17 @@ function areConnected(settings: Settings, service: string, other: string): boole
 function* otherObjects({ after, settings }: Outcome, release: Release | undefined, named: string): Problems {
   if (release === undefined) return yield "there is no such release";
   const { objects, page, secrets } = after;
+  const kept = keptIn(named, release.settings, settings);
   if (release.objects !== undefined) {
     const found = differences(release.objects, objects);
-    yield* found.filter((each) => !isException(each, release.settings, settings, named)).map(describeDifference);
+    yield* found.filter((each) => !isException(each, kept, [release.settings, settings])).map(describeDifference);
   } else
     for (const key of Object.keys({ ...release.settings, ...settings }))
       if (release.settings[key] !== settings[key] && !/^migrate|size$/.test(key))
         yield `${key} is ${settings[key]}, not ${release.settings[key]}`;
-  const excused = [...damagedIn(after), ...servicesOf(settings).filter((name) => named.includes(name))];
+  // After an interruption, only the old pods have the secret's earlier value, so no rollback can restore it.
+  const lacksSecret = secretOf(objects, "web") === mistyped && named.includes("web does not work");
+  const excused = [...damagedIn(after), ...kept, ...(lacksSecret ? ["web"] : [])];
   for (const name of unreadyIn(objects)) if (!excused.includes(name)) yield `${name} is not ready`;
   if (excused.includes("web")) return;
   const { "web.v": version, "web.file": file = "", "web.fault": status = "200" } = settings;
@@ -146,7 +152,7 @@ function* otherObjects({ after, settings }: Outcome, release: Release | undefine
   const nightly = find(objects, "CronJob", "nightly");
   if (
     nightly !== undefined &&
-    !named.includes("nightly") &&
+    !kept.includes("nightly") &&
     (variablesOf(nightly)["V"] !== version || !secrets.includes(secretOf(objects, "nightly") ?? ""))
   )
     yield "nightly has another version or secret than web";
@@ -180,13 +186,15 @@ function isBad({ before, after, run, wish, settings: now }: Outcome): "surely" |
   // A 503 beside a health check that passes is deliberate.
   if (settings["web.fault"] === undefined || (settings["web.fault"] === "503" && !settings["web.probes"])) return false;
   const hadErrors =
-    before.releases.get(before.deployed)?.settings["web.fault"] !== undefined || before.page === undefined;
+    before.releases.get(before.served)?.settings["web.fault"] !== undefined || before.page === undefined;
   return hadErrors || verb === "rollback" ? "perhaps" : "surely";
 }
 
 /** Whether the run, or an undeployed release before it, changes a service with damaged data, or runs a migration that calls one. */
 function needsDamaged({ before, after, run, wish }: Outcome): boolean {
-  const deployed = before.releases.get(before.deployed);
+  if (before.isStillDown === true && run?.line !== "up" && differences(before.objects, after.objects).length === 0)
+    if (damagedIn(after).length > 0) return true;
+  const deployed = before.releases.get(before.served);
   const unfinished = differences(deployed?.objects ?? [], before.objects).filter(
     ({ kind }) => kind !== "NetworkPolicy",
   );
@@ -209,12 +217,20 @@ function needsDamaged({ before, after, run, wish }: Outcome): boolean {
 const isBehind = ({ before, run, wish }: Outcome): boolean =>
   run?.line === "up" && (wish?.commit ?? 0) < (before.releases.get(before.deployed)?.commit ?? 0);
 
-/** Whether a run has changed nothing, as its clone is behind, it has no release to restore, or it would give up or shrink a claim. */
+/** Whether the app differs from the release that last served. */
+export const isMixed = ({ releases, served, objects }: Model): boolean =>
+  differences(releases.get(served)?.objects ?? [], objects).some((each) => !isException(each, [], []));
+
+/**
+ * Whether a run has changed nothing, as it has no release to restore, a new secret would undo a part of a release, its clone is behind, or
+ * it would give up or shrink a claim.
+ */
 function isRightlyRefused(outcome: Outcome): boolean {
   const { before, after, run, wish, settings } = outcome;
   if (differences(before.objects, after.objects).length > 0) return false;
   if (run?.line === "rollback") return wish === undefined && !before.releases.has(before.deployed + 1);
   if (run?.line.startsWith("rollback") === true) return wish?.objects === undefined;
+  if (run?.input !== undefined) return isMixed(before);
   const givesUpData = Object.keys(settings).some((key) => /mount|size/.test(key) && wish?.settings[key] === undefined);
   return run?.line.startsWith("up") === true && (isBehind(outcome) || givesUpData);
 }

@@ -24,7 +24,7 @@ import {
   unreadyIn,
   workloadsIn,
 } from "./objects.ts";
-import { brokenRules } from "./rules.ts";
+import { brokenRules, isMixed } from "./rules.ts";
 import type { World } from "./world.ts";
 
 const setSecret = "secret set API_KEY";
@@ -42,7 +42,7 @@ export async function deployFirst(world: World): Promise<Model> {
   await commitApp(world, firstSettings);
   const { code, text } = await world.run(setSecret, { input: "first" });
   if (code !== 0) throw new Error(text);
-  const empty = { releases: new Map(), deployed: 0, poisoned: [], objects: [], transcript: [] };
+  const empty = { releases: new Map(), deployed: 0, served: 0, poisoned: [], objects: [], transcript: [] };
   return {
     ...(await takeStep(world, { ...empty, commits: [firstSettings], secrets: ["first"] }, "up")),
     transcript: [],
@@ -105,7 +105,7 @@ async function act(
 }
 
 function commandOf(model: Model, verb: string, words: readonly string[]): Command | undefined {
-  const { last, objects, releases, deployed } = model;
+  const { last, objects, releases, served } = model;
   const line = [verb, ...words.filter((word) => !word.includes("="))].join(" ");
   switch (verb) {
     case "up":
@@ -125,9 +125,8 @@ function commandOf(model: Model, verb: string, words: readonly string[]): Comman
     case "recover": {
       // A rollback keeps the values of secrets.
       if (secretOf(objects, "web") === mistyped) return { line: setSecret, input: "corrected", isAdvised: true };
-      const serves =
-        differences(releases.get(deployed)?.objects ?? [], objects).length + unreadyIn(objects).length === 0;
-      return serves ? undefined : { line: `rollback ${deployed}`, isAdvised: true };
+      const serves = !isMixed(model) && unreadyIn(objects).length === 0;
+      return serves ? undefined : { line: `rollback ${served}`, isAdvised: true };
     }
     default:
       throw new Error(`"${verb}" is not a step`);
@@ -181,14 +180,19 @@ function learn(outcome: Outcome): Outcome {
   const isStored = run.input !== undefined && (run.code === 0 || /: (stored|encrypted) in/.test(run.text));
   const values = isStored ? [...before.secrets, run.input] : before.secrets;
   const secrets = run.code === 0 && /^(up|secret)/.test(run.line) ? values.slice(-1) : values;
-  return { ...outcome, wish, after: { ...after, releases, secrets, deployed: isDeployed ? number : before.deployed } };
+  const result = isDeployed
+    ? { deployed: number, served: number, isStillDown: false }
+    : {
+        served: Number(/failed; release (\d+) serves/.exec(run.text)?.[1] ?? before.served),
+        isStillDown: before.isStillDown === true || run.text.includes("nothing is undone"),
+      };
+  return { ...outcome, wish, after: { ...after, releases, secrets, ...result } };
 }
 
 function wishOf({ before, after }: Outcome, { line, text, isOlder }: NonNullable<Outcome["run"]>): Release | undefined {
   const [verb, named] = line.split(" ");
   if (verb === "rollback") return before.releases.get(Number(named ?? /rolling back to release (\d+)/.exec(text)?.[1]));
-  if (verb === "secret")
-    return before.releases.get(Number(/stays at release (\d+)/.exec(text)?.[1] ?? before.deployed));
+  if (verb === "secret") return before.releases.get(before.served);
   const commit = after.commits.length - (isOlder === true ? 2 : 1);
   return verb === "up" ? { settings: after.commits[commit] ?? {}, commit } : undefined;
 }

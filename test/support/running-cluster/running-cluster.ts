@@ -63,7 +63,7 @@ export class RunningCluster {
     const [verb = ""] = args;
     if (this.#reconciledAt !== Date.now()) this.#reconcile();
     if (verb === "port-forward") return this.#forward(args);
-    if (verb === "config") return json({});
+    if (verb === "config" || verb === "auth") return json({});
     if (verb === "logs" || args.includes("--watch")) return json(undefined);
     if (verb === "exec" || verb === "proxy") return { code: 1, text: "Error from server (Forbidden): forbidden\n" };
     const response = callApi(this.store, args, input);
