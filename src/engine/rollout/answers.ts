@@ -3,7 +3,7 @@ import { Evidence } from "../diagnosis/evidence.ts";
 import { logMask } from "../diagnosis/log-mask.ts";
 import type { VisitorRequest } from "../diagnosis/visitor-requests.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
-import { podSpecOf, servingKinds, templateOf } from "../kubernetes/live-fields.ts";
+import { containerOf, podSpecOf, servingKinds, templateOf } from "../kubernetes/live-fields.ts";
 import { getPermitted } from "../kubernetes/read-objects.ts";
 import { newestFirst, podsOf, readyContainers, revisionOf, selects } from "../kubernetes/workload-pods.ts";
 import type { ObjectChange } from "../planner/changes.ts";
@@ -133,7 +133,10 @@ export class AnswerWatch {
   }
 
   #ask(pod: KubeObject, { request }: VisitorRequest): Promise<number | undefined> {
-    return new Evidence(this.#kubectl).probeAnswer(pod, request.port, request);
+    // An old pod still has its own port if the release changes that.
+    const { ports = [] } = containerOf(pod, appOf(pod)) ?? {};
+    const own = ports.find(({ containerPort }) => containerPort === request.port) ?? ports[0];
+    return new Evidence(this.#kubectl).probeAnswer(pod, own?.containerPort ?? request.port, request);
   }
 
   async #describe({ visitor, workload, status: before }: Watched, pod: KubeObject, status?: number): Promise<string> {
