@@ -15,6 +15,8 @@ export interface ReleaseHistory {
   readonly stillDown: readonly string[];
   /** Whether a workload runs a build that the release which served last does not have, as after `dev`. */
   readonly isUnreleased: (workload: KubeObject) => boolean;
+  /** Whether the run may give a workload a secret that no deployed release had. Restoring its settings then proves nothing. */
+  readonly hasNewSecret: (workload: KubeObject) => boolean;
   /** Whether the run deploys the app of a release, and not that of a checkout. */
   readonly restores: boolean;
   /** Whether the run must bring back every workload, as after work on hosts. */

@@ -143,16 +143,17 @@ export class RolloutGuard implements RolloutRecord {
    * @throws NotReadyError if it has changed such a workload, which has not recovered
    */
   async finish(): Promise<void> {
-    const { isTargeted = false } = this.#settings;
+    const { isTargeted = false, history } = this.#settings;
     const { changes } = this.#plan;
     const bystanders = changes.flatMap(({ desired, live }) => (live && this.#isBystander(desired.key) ? live : []));
     const others = withoutKeys(this.unproven, ...changes.map(({ desired }) => desired.key));
-    const unchecked = Object.entries(this.unproven).filter(([key]) => this.#isBystander(key));
+    const failed = this.#deferred.flatMap(({ objects }) => objects);
+    const suspects = failed.filter((object) => history?.hasNewSecret(object)).map(keyOfObject);
+    const unchecked = Object.entries(this.unproven).filter(([key]) => this.#isBystander(key) || suspects.includes(key));
     this.unproven = { ...(isTargeted && others), ...Object.fromEntries(unchecked) };
     const timeoutSeconds = Math.min(this.#settings.timeoutSeconds, patienceSeconds);
     await warnOfDown(bystanders, { ...this.#settings, timeoutSeconds });
     if (this.#deferred.length === 0) return;
-    const failed = this.#deferred.flatMap(({ objects }) => objects);
     this.stillDown = new Map(failed.map((object) => [keyOfObject(object), object]));
     const causes = this.#deferred.map(({ message }) => message);
     throw new NotReadyError([...causes, `${wereDown(failed)}, so nothing is undone`].join("\n"), failed);

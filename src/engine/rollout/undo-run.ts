@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { withoutKeys } from "../../plan/util/index.ts";
+import { valueAt, withoutKeys } from "../../plan/util/index.ts";
 import { type DesiredObject, identityOf, keyOfObject, type KubeObject } from "../runtime/objects.ts";
 import { awaitReverted, revertWorkloads, type RollbackSettings } from "./rollback.ts";
 import type { ReleaseHistory, RolloutRecord, Unproven } from "./release-history.ts";
@@ -9,10 +9,10 @@ import { type RolloutScope, wasDown } from "./rollout-scope.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { maskSecrets } from "../../system/secret-values.ts";
 import { restoreApp, type RestoredApp } from "./restore-app.ts";
-import { followsRelease } from "../kubernetes/last-good.ts";
+import { followsRelease, referredFiles } from "../kubernetes/last-good.ts";
 import { deletedOf } from "../inventory/removals.ts";
-import { servingKinds } from "../kubernetes/live-fields.ts";
-import { LiveObjects } from "../kubernetes/kubectl.ts";
+import { servingKinds, templateOf } from "../kubernetes/live-fields.ts";
+import { Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
 import { readinessOf } from "../kubernetes/readiness.ts";
 import { placeholderFinder } from "../session/render-program.ts";
 
@@ -90,8 +90,9 @@ async function settle(
   const isUnrepaired = (object: KubeObject) =>
     isDeepStrictEqual(object["spec"], atFailure.find(identityOf(object))?.["spec"]);
   const isApp = (object: KubeObject) => history?.served?.members.has(memberOf(object)) === true;
+  const isSuspect = (object: KubeObject) => stuck.has(keyOfObject(object)) && history?.hasNewSecret(object) === true;
   const open = workloads
-    .filter((object) => !isApp(object) || held.has(memberOf(object)) || isUnrepaired(object))
+    .filter((object) => !isApp(object) || held.has(memberOf(object)) || isUnrepaired(object) || isSuspect(object))
     .map(keyOfObject);
   const isBroken = (object: KubeObject) => {
     const key = keyOfObject(object);
@@ -100,11 +101,33 @@ async function settle(
     return stuck.has(key) || scope.down.has(key) || isUnrepaired(object);
   };
   const broken = workloads.filter(isApp).filter(isBroken);
+  const suspects = workloads.filter((object) => isApp(object) && history?.hasNewSecret(object) === true);
+  const secrets = (await Promise.all(suspects.map((object) => newSecretLines(kubectl, plan, object)))).flat();
   return {
     unproven: Object.fromEntries(Object.entries(unproven).filter(([key]) => open.includes(key))),
     returned: {
       held,
-      exceptions: [...exceptions, ...left, ...broken.map(({ metadata }) => `${metadata.name} does not work`)],
+      exceptions: [
+        ...exceptions,
+        ...left,
+        ...secrets,
+        ...broken.map(({ metadata }) => `${metadata.name} does not work`),
+      ],
     },
   };
+}
+
+/** An interrupted run leaves no copy of the value that it replaces. The old pods then work, but only until they restart. */
+async function newSecretLines(kubectl: Kubectl, { changes }: Failure["plan"], workload: KubeObject): Promise<string[]> {
+  const desired = new LiveObjects(changes.map(({ object }) => object));
+  const hashOf = (object = workload) =>
+    valueAt(templateOf(object), ["metadata", "annotations", "quorum.dev/secret-hash"]);
+  if (hashOf(workload) === hashOf(desired.find(identityOf(workload)))) return [];
+  const { name, namespace } = workload.metadata;
+  const secrets = await kubectl.get(
+    referredFiles(templateOf(workload), namespace).filter(({ kind }) => kind === "Secret"),
+  );
+  const isNew = (secret: KubeObject) =>
+    isDeepStrictEqual(secret["data"], (desired.find(identityOf(secret)) ?? secret)["data"]);
+  return secrets.every(isNew) ? [`${name} gets the new value of its secret when it restarts`] : [];
 }

@@ -7,6 +7,7 @@ import { hasServed, parseRelease, type Release, releaseNumberOf } from "../recor
 import { isRollback } from "../../config/rollback-run.ts";
 import type { PulumiConfig } from "../../engine/stack-file/read-stack.ts";
 import { imageLocation, unrecordedImages } from "../records/running-release.ts";
+import { hasNewSecret } from "./release-changes.ts";
 
 /**
  * Reads what a deployment must know of the releases before it.
@@ -49,6 +50,7 @@ export async function readHistory(run: Run, needsAll: boolean): Promise<ReleaseH
     stillDown: latest.stillDown ?? [],
     isUnreleased: (workload) =>
       served !== undefined && unrecordedImages([workload], imageLocation(config), served).length > 0,
+    hasNewSecret: (workload) => hasNewSecret(workload, releases, run.secretVersions),
     restores,
     needsAll,
     served: served && mayReturn ? { members: new Set(members), until, config: () => configOf(served) } : undefined,

@@ -3,6 +3,9 @@ import { type Call, calleeOf } from "../../plan/calls/index.ts";
 import { pageImage } from "../../plan/catalog/index.ts";
 import { isMapping, list, listOf, mapOf } from "../../plan/util/index.ts";
 import { appSections, digestsOf, type Release } from "../records/release.ts";
+import type { KubeObject } from "../../engine/runtime/objects.ts";
+import { referredFiles } from "../../engine/kubernetes/last-good.ts";
+import { templateOf } from "../../engine/kubernetes/live-fields.ts";
 
 type Content = Pick<Release, "config" | "app" | "images">;
 
@@ -31,6 +34,18 @@ export function secretChanges(before: Pick<Release, "secrets">, after: Pick<Rele
       replaced.map(([key]) => `secret ${key.replace(/^(services|jobs)\.[^.]+\.(secrets\.)?(env|files)\./, "")}`),
     ),
   ];
+}
+
+/**
+ * Whether a workload reads a Secret, while one of these versions is not that of the last deployed release.
+ *
+ * @param releases the latest first
+ */
+export function hasNewSecret(workload: KubeObject, releases: readonly Release[], secrets: Release["secrets"]): boolean {
+  return (
+    secretChanges(releases.find(({ result }) => result === "deployed") ?? {}, { secrets }).length > 0 &&
+    referredFiles(templateOf(workload), undefined).some(({ kind }) => kind === "Secret")
+  );
 }
 
 /** The keys that differ outside the app. Builds are compared by their images instead. */

@@ -11,7 +11,7 @@ import { servingKinds } from "../../engine/kubernetes/live-fields.ts";
 import { readinessOf } from "../../engine/kubernetes/readiness.ts";
 import { usedClaims } from "../../plan/workloads/index.ts";
 import { list, valueAt } from "../../plan/util/index.ts";
-import { appChanges, otherChanges } from "./release-changes.ts";
+import { appChanges, hasNewSecret, otherChanges } from "./release-changes.ts";
 import { withoutSecrets } from "../records/release-secrets.ts";
 import { exceptionLines } from "./exception-lines.ts";
 
@@ -53,8 +53,16 @@ export async function readServingApp(run: Run): Promise<Run> {
       later.some((other) => valueAt(other.config, ["quorum:services", labels?.["app"] ?? name, "rollback"]) === false)
     );
   });
+  // A rollback would keep the value with which the release fails, so a new one is the only way back.
+  const isRepair = live.workloads.some(
+    (workload) =>
+      servingKinds.has(workload.kind) &&
+      (later[0]?.result === "failed" || !readinessOf(workload).ready) &&
+      hasNewSecret(workload, live.releases, kept.secretVersions),
+  );
   for (const other of later) {
-    const isInEffect = other.result === "partial" || (other.result === "failed" ? serving : changed).length > 0;
+    const isInEffect =
+      other.result === "partial" || (!isRepair && (other.result === "failed" ? serving : changed).length > 0);
     const undone = [...(isInEffect ? appChanges(release, other) : []), ...otherChanges(release.config, other.config)];
     if (undone.length > 0)
       throw new Error(
