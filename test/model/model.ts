@@ -30,6 +30,8 @@ export interface Model {
   readonly served: number;
   /** Whether a run has restored a release, and has failed as a service did not recover. Its repetition fails too. */
   readonly isStillDown?: boolean;
+  /** The services that interrupted runs have changed since a release last served. */
+  readonly unfinished: readonly string[];
   /** The values that the pods' secret may have: the last one that was deployed, and those that were set since. */
   readonly secrets: readonly string[];
   /** The claims and pods with damaged data. */

@@ -1,7 +1,7 @@
 // What must be true after every step of every sequence. A rule yields a sentence for each violation.
 import { isDeepStrictEqual } from "node:util";
 import { isReady } from "../support/running-cluster/kubelet.ts";
-import { mistyped, services, servicesOf, type Settings } from "./app.ts";
+import { mistyped, services, type Settings } from "./app.ts";
 import type { Model, Outcome, Release } from "./model.ts";
 import {
   dataOf,
@@ -149,6 +149,8 @@ function* otherObjects({ after, settings }: Outcome, release: Release | undefine
   const pages = secrets.map((key) => `${status} v=${version} key=${key} file=${file}`);
   const answer = page === undefined ? "no answer" : `${page.status} ${page.text.trim()}`;
   if (!pages.includes(answer)) yield `visitors get "${answer}", not "${pages.join('" or "')}"`;
+  if (!answer.includes(`key=${secretOf(objects, "web")} `) && !named.includes("value of its secret"))
+    yield "a new pod of web would get another secret";
   const nightly = find(objects, "CronJob", "nightly");
   if (
     nightly !== undefined &&
@@ -190,28 +192,32 @@ function isBad({ before, after, run, wish, settings: now }: Outcome): "surely" |
   return hadErrors || verb === "rollback" ? "perhaps" : "surely";
 }
 
+/** The services that a wish, or the cluster, does not have as the release that last served has them. */
+export function changedIn({ releases, served, objects }: Model, wish: Release): string[] {
+  const release = releases.get(served);
+  const live = differences(release?.objects ?? [], objects)
+    .filter(({ kind, path }) => kind !== "NetworkPolicy" && !path.endsWith("restartedAt"))
+    .map(({ owner }) => owner);
+  const keys = Object.keys({ ...release?.settings, ...wish.settings }).filter(
+    (key) => release?.settings[key] !== wish.settings[key],
+  );
+  return services.filter((name) => live.includes(name) || keys.some((key) => key.startsWith(`${name}.`)));
+}
+
 /** Whether the run, or an undeployed release before it, changes a service with damaged data, or runs a migration that calls one. */
 function needsDamaged({ before, after, run, wish }: Outcome): boolean {
-  if (before.isStillDown === true && run?.line !== "up" && differences(before.objects, after.objects).length === 0)
-    if (damagedIn(after).length > 0) return true;
-  const deployed = before.releases.get(before.served);
-  const unfinished = differences(deployed?.objects ?? [], before.objects).filter(
-    ({ kind }) => kind !== "NetworkPolicy",
-  );
-  const own = (name: string, settings: Settings = {}) =>
-    Object.entries(settings)
-      .filter(([key]) => key.startsWith(`${name}.`))
-      .sort();
-  const hasDamagedClaim = (name: string) => before.poisoned.some((data) => String(data).split("-").includes(name));
-  return [...damagedIn(before), ...damagedIn(after), ...servicesOf(wish?.settings ?? {}).filter(hasDamagedClaim)].some(
-    (name) =>
-      wish === undefined
-        ? run?.line === `restart ${name}`
-        : !isDeepStrictEqual(own(name, wish.settings), own(name, deployed?.settings)) ||
-          unfinished.some(({ owner, path }) => owner === name && !path.endsWith("restartedAt")) ||
-          (name === "web" && after.secrets.length > 1) ||
-          (wish.settings["migrate.v"] !== undefined && wish.settings["web.calls"] === name),
-  );
+  const withClaims = services.filter((name) => before.poisoned.some((data) => String(data).split("-").includes(name)));
+  const damaged = [...damagedIn(before), ...damagedIn(after), ...withClaims];
+  if (wish === undefined) return damaged.some((name) => run?.line === `restart ${name}`);
+  const isRepeated =
+    before.isStillDown && run?.line !== "up" && differences(before.objects, after.objects).length === 0;
+  const needed = [
+    ...(isRepeated === true ? services : changedIn(before, wish)),
+    ...before.unfinished,
+    after.secrets.length > 1 && "web",
+    wish.settings["migrate.v"] && wish.settings["web.calls"],
+  ];
+  return damaged.some((name) => needed.includes(name));
 }
 
 const isBehind = ({ before, run, wish }: Outcome): boolean =>
@@ -223,7 +229,7 @@ export const isMixed = ({ releases, served, objects }: Model): boolean =>
 
 /**
  * Whether a run has changed nothing, as it has no release to restore, a new secret would undo a part of a release, its clone is behind, or
- * it would give up or shrink a claim.
+ * it would give up a claim, or give one an impossible size.
  */
 function isRightlyRefused(outcome: Outcome): boolean {
   const { before, after, run, wish, settings } = outcome;
@@ -232,5 +238,8 @@ function isRightlyRefused(outcome: Outcome): boolean {
   if (run?.line.startsWith("rollback") === true) return wish?.objects === undefined;
   if (run?.input !== undefined) return isMixed(before);
   const givesUpData = Object.keys(settings).some((key) => /mount|size/.test(key) && wish?.settings[key] === undefined);
-  return run?.line.startsWith("up") === true && (isBehind(outcome) || givesUpData);
+  return (
+    run?.line.startsWith("up") === true &&
+    (isBehind(outcome) || givesUpData || /cannot shrink|not allow volume expansion/.test(run.text))
+  );
 }

@@ -24,7 +24,7 @@ import {
   unreadyIn,
   workloadsIn,
 } from "./objects.ts";
-import { brokenRules, isMixed } from "./rules.ts";
+import { brokenRules, changedIn, isMixed } from "./rules.ts";
 import type { World } from "./world.ts";
 
 const setSecret = "secret set API_KEY";
@@ -42,7 +42,15 @@ export async function deployFirst(world: World): Promise<Model> {
   await commitApp(world, firstSettings);
   const { code, text } = await world.run(setSecret, { input: "first" });
   if (code !== 0) throw new Error(text);
-  const empty = { releases: new Map(), deployed: 0, served: 0, poisoned: [], objects: [], transcript: [] };
+  const empty = {
+    releases: new Map(),
+    deployed: 0,
+    served: 0,
+    unfinished: [],
+    poisoned: [],
+    objects: [],
+    transcript: [],
+  };
   return {
     ...(await takeStep(world, { ...empty, commits: [firstSettings], secrets: ["first"] }, "up")),
     transcript: [],
@@ -133,7 +141,7 @@ function commandOf(model: Model, verb: string, words: readonly string[]): Comman
   }
 }
 
-/** The last command that a failed run has advised. */
+/** The command that a failed run has advised. */
 function adviceOf({ last }: Model): Command | undefined {
   if (last === undefined || last.code === 0) return undefined;
   const end = last.text.slice(last.text.lastIndexOf("\nquorum: ") + 1);
@@ -141,7 +149,7 @@ function adviceOf({ last }: Model): Command | undefined {
   const advice = [
     ...end.matchAll(/npx quorum (up|rollback(?: \d+)?|secret set)(?: \S*API_KEY)? --stack [\w-]+((?: --[\w-]+)*)/g),
   ];
-  const [, line, flags] = advice.at(-1) ?? [];
+  const [, line, flags] = (end.includes("First ") ? advice[0] : advice.at(-1)) ?? [];
   if (line === undefined) return undefined;
   const command = line === "secret set" ? { line: setSecret, input: "corrected" } : { line: `${line}${flags}` };
   return { ...command, isOlder: last.isOlder, isAdvised: true };
@@ -180,13 +188,15 @@ function learn(outcome: Outcome): Outcome {
   const isStored = run.input !== undefined && (run.code === 0 || /: (stored|encrypted) in/.test(run.text));
   const values = isStored ? [...before.secrets, run.input] : before.secrets;
   const secrets = run.code === 0 && /^(up|secret)/.test(run.line) ? values.slice(-1) : values;
+  const changed = run.isInterrupted && wish ? changedIn(before, wish) : [];
+  const unfinished = isDeployed || / serves$/m.test(run.text) ? [] : [...before.unfinished, ...changed];
   const result = isDeployed
     ? { deployed: number, served: number, isStillDown: false }
     : {
         served: Number(/failed; release (\d+) serves/.exec(run.text)?.[1] ?? before.served),
         isStillDown: before.isStillDown === true || run.text.includes("nothing is undone"),
       };
-  return { ...outcome, wish, after: { ...after, releases, secrets, ...result } };
+  return { ...outcome, wish, after: { ...after, releases, secrets, unfinished, ...result } };
 }
 
 function wishOf({ before, after }: Outcome, { line, text, isOlder }: NonNullable<Outcome["run"]>): Release | undefined {

@@ -128,7 +128,7 @@ function claim(store: Store, set: KubeObject, ordinal: number): object[] {
 
 export const bound = (object: KubeObject): KubeObject => ({
   ...object,
-  spec: { ...specOf(object), volumeName: `volume-${object.metadata.name}` },
+  spec: { storageClassName: "standard", ...specOf(object), volumeName: `volume-${object.metadata.name}` },
   status: { phase: "Bound" },
 });
 
