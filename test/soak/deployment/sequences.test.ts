@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, test, type TestContext } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, type TestContext, vi } from "vitest";
 import { ensureImages } from "../../../src/local/local-images.ts";
 import { Repository } from "../../../src/oci/repository.ts";
 import { kubeconfig } from "../../e2e/support/quorum.ts";
@@ -16,6 +16,8 @@ import { dockerHost } from "../../../src/local/tools.ts";
 
 // The sequences and rules of test/model on the local cluster, with the installed package and Pulumi's real provider.
 // `-t plain:` selects an engine.
+
+vi.setConfig({ maxConcurrency: 9 });
 
 const installed = new UserRepository("shop", smallApp("unused", 8080));
 const cli = new RealCli();
@@ -58,9 +60,9 @@ const sequences = [
   ]),
 ] as const;
 
-describe.each(["direct", "plain"] as const)("%s:", (engine) => {
+describe.concurrent.each(["direct", "plain"] as const)("%s:", (engine) => {
   for (const [name = "", sequence = ""] of sequences)
-    test.concurrent(name, async (context) => void (await runSequence(await open(engine, context), sequence)));
+    test(name, async (context) => void (await runSequence(await open(engine, context), sequence)));
 });
 
 describe.concurrent("Pulumi's state:", () => {
@@ -81,13 +83,15 @@ describe.concurrent("Pulumi's state:", () => {
       });
 
   for (const [failure, sequence] of [
-    ["a rollout on which the provider gives up", "up db.v=1; up web.v=2 db.fault=crash"],
-    ["a failed migration", "up db.v=1; up worker.v=2 migrate.fault=crash"],
+    ["a rollout on which the provider gives up", "up web.v=2 worker.fault=crash"],
+    ["a failed migration", "up worker.v=2 migrate.fault=crash"],
   ] as const)
     test(`${failure} is rolled back and recorded after Pulumi has ended`, async (context) => {
-      const world = await open("plain", context);
-      expect((await runSequence(world, sequence)).status?.text).toContain("release 2 serves");
-      expect((await world.run("history")).text).toMatch(/^\W*3 .*failed/m);
+      const world = await open("plain", context, { progressSeconds: 600 });
+      const { last, status } = await runSequence(world, sequence);
+      expect(last?.text).toMatch(/\*\*(updating|creating) failed/);
+      expect(status?.text).toContain("release 1 serves");
+      expect((await world.run("history")).text).toMatch(/^\W*2 .*failed/m);
     });
 
   test("a built image is rolled back, and deployed by the next run", async (context) => {

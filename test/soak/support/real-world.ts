@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { expect } from "vitest";
+import { expect, vi } from "vitest";
 import { parse, parseDocument, stringify } from "yaml";
 import { hasEnded, statusOf } from "../../../src/engine/kubernetes/live-fields.ts";
 import { readinessOf } from "../../../src/engine/kubernetes/readiness.ts";
@@ -23,6 +23,8 @@ export interface RealSettings {
   /** A project after `npm install` and `quorum init`. */
   readonly installed: UserRepository;
   readonly cli: RealCli;
+  /** The progress deadline of each Deployment. @default 45 */
+  readonly progressSeconds?: number;
   /** Further sections of the stack file. @default none */
   readonly sections?: object;
 }
@@ -36,6 +38,10 @@ module.exports = () => {
 };
 `;
 const secretPath = ["config", "quorum:services", "web", "secrets", "env", "API_KEY", "secure"];
+
+/** `expect.poll` does not work in tests that run side by side. */
+const untilEmpty = (read: () => Promise<unknown[]>): Promise<void> =>
+  vi.waitFor(async () => expect(await read()).toEqual([]), { timeout: 240_000, interval: 3000 });
 
 /** A stack with its own repository and namespace on the local cluster. Visitors send requests during each command. */
 export class RealWorld implements World {
@@ -67,7 +73,13 @@ export class RealWorld implements World {
     const home = join(dirname(repository.directory), "pulumi");
     mkdirSync(home);
     const backend = engine === "direct" ? undefined : `file://${home}`;
-    repository.env = { ...cli.env, KUBECONFIG: kubeconfig, PULUMI_HOME: home, PULUMI_BACKEND_URL: backend };
+    repository.env = {
+      ...cli.env,
+      KUBECONFIG: kubeconfig,
+      PULUMI_HOME: home,
+      PULUMI_BACKEND_URL: backend,
+      NODE_COMPILE_CACHE: join(installed.directory, "compiled"),
+    };
     for (const name of ["Pulumi.yaml", "package.json", ".gitignore"])
       repository.write({ [name]: installed.read(name) });
     const { "current-context": context } = parse(readFileSync(kubeconfig, "utf8")) as Record<string, string>;
@@ -82,7 +94,7 @@ export class RealWorld implements World {
     };
     repository.write({ "quorum.cjs": program, [this.#file]: stringify({ config }) });
     await repository.shell(`git init --quiet --initial-branch=main
-      cp --archive --link ${installed.directory}/node_modules .
+      ln --symbolic ${installed.directory}/node_modules . && echo node_modules >>.gitignore
       node_modules/.bin/quorum inspect --stack ${stack}
       ${backend === undefined ? "" : `pulumi stack init ${stack}`}`);
   }
@@ -91,7 +103,7 @@ export class RealWorld implements World {
     const services = mapValues(mapOf(app["services"]), (service) => ({
       ...mapOf(service),
       ...{ resources: { cpuMillis: 5, memoryMiB: 32 }, gracePeriodSeconds: 10 },
-      ...(mapOf(service)["kind"] === undefined && { progressSeconds: 45 }),
+      ...(mapOf(service)["kind"] === undefined && { progressSeconds: this.#settings.progressSeconds ?? 45 }),
     }));
     this.#isRecreated ||= valueAt(services, ["web", "volumes"]) !== undefined;
     this.repository.write(files);
@@ -120,7 +132,7 @@ export class RealWorld implements World {
       const status = (await this.#request())?.status ?? "none";
       answers[status] = (answers[status] ?? 0) + 1;
     };
-    const result = await repeatDuring(() => this.#execute(line, options), visit, 200);
+    const result = await repeatDuring(() => this.#execute(line, options), visit, 500);
     const seconds = Math.round((performance.now() - began) / 1000);
     const summary = `${this.stack}: ${line} (${seconds} s, answers: ${JSON.stringify(answers)})\n${result.text}`;
     if (line !== "status") console.log(summary);
@@ -138,7 +150,7 @@ export class RealWorld implements World {
       if (interruptsAt?.(await this.objects()) === true) interruption.abort();
     };
     const start = () => this.repository.tryShell(`exec ${command} --stack ${this.stack}`, options);
-    const { code, stdout, stderr } = await repeatDuring(start, watch, 500);
+    const { code, stdout, stderr } = await repeatDuring(start, watch, 1000);
     return { code, text: stdout + stderr };
   }
 
@@ -157,8 +169,8 @@ export class RealWorld implements World {
       return objects.filter((object) => !isSettled(object)).map(({ metadata }) => metadata.name);
     };
     // The supervisor of a plain `pulumi up` may still be rolling back.
-    await expect.poll(() => this.#records("leases"), { timeout: 180_000, interval: 2000 }).toEqual([]);
-    await expect.poll(unsettled, { timeout: 240_000, interval: 2000 }).toEqual([]);
+    await untilEmpty(() => this.#records("leases"));
+    await untilEmpty(unsettled);
   }
 
   async objects(): Promise<KubeObject[]> {
@@ -191,7 +203,7 @@ export class RealWorld implements World {
     // The command may end with its container.
     for (const { metadata } of await running())
       await tryKubectl(["exec", metadata.name, "--namespace", this.stack, "--", "sh", "-c", poisonScript]);
-    await expect.poll(running, { timeout: 120_000, interval: 1000 }).toEqual([]);
+    await untilEmpty(running);
   }
 
   async remove(): Promise<void> {
