@@ -38,7 +38,7 @@ beforeAll(async () => {
     "Pulumi.yaml":
       "name: shop\nruntime: { name: nodejs, options: { typescript: false } }\nmain: quorum.cjs\nconfig: { quorum:owner: shop-1 }\n",
     "quorum.cjs": 'module.exports = () => require("quorum/stack").deploy();',
-    "app/Dockerfile": `FROM localhost:5000/${base}:stable\nUSER 10001\nCMD ["sleep", "3600"]\n`,
+    "app/Dockerfile": `FROM localhost:5000/${base}:stable\nUSER 10001\nCMD ["sh", "-c", "trap exit TERM; sleep 3600 & wait"]\n`,
   });
   await repository.shell(`npm install -D ${await packageArchive()}`);
 });
@@ -66,7 +66,6 @@ describe.each(["direct", "cli"])("with the engine %s", (engine) => {
       image: "web",
       replicas: 1,
       strategy: "Recreate",
-      gracePeriodSeconds: 1,
       probes: { command: ["true"] },
       secrets: { env: { KEY: { secure: "unset" } } },
     };
