@@ -59,7 +59,7 @@ export interface AppImageArgs extends BuildKitSettings {
   readonly platforms?: readonly string[] | undefined;
   /** Whether the registry refuses to move a tag. Plain. @default false */
   readonly immutableTags?: boolean | undefined;
-  /** Any text. A new one builds the same files again, and with one, each build pulls its base images. Plain. @default none */
+  /** Any string. A new one builds the same files again, and with one, each build pulls its base images. Plain. @default none */
   readonly rebuildId?: string | undefined;
   /** Build arguments. */
   readonly args?: Readonly<Record<string, pulumi.Input<string>>> | undefined;

@@ -16,7 +16,7 @@ export const sparedClaims = (plan: ChangePlan | undefined): ObjectIdentity[] =>
 
 /**
  * Lets a run drop claims and their namespaces from the state without deleting them. Disposing the result puts them back, so that a later
- * `up` can use them again. Targets cannot do this: they would have to leave out all that a claim depends on, including the host steps.
+ * `up` can use them again. Targets cannot do this: they would have to omit all that a claim depends on, including the host steps.
  */
 export async function spareClaims(
   claims: readonly ObjectIdentity[],
