@@ -1,6 +1,6 @@
 import type { Kubectl } from "./kubernetes/kubectl.ts";
 import type { Session } from "./session/session.ts";
-import type { RolloutRecord } from "./rollout/release-history.ts";
+import type { RolloutRecord } from "./session/release-history.ts";
 
 /** Stack outputs that are safe to show to users. */
 export type Outputs = Readonly<Record<string, unknown>>;

@@ -72,7 +72,7 @@ export function differences(expected: Objects, actual: Objects): Difference[] {
   });
 }
 
-/** The cluster chooses these anew for a Service that is created again. */
+/** The cluster chooses new values of these for a Service that is created again. */
 const allocated = /\.(clusterIPs?|nodePort)$/;
 
 function compare(expected: unknown, actual: unknown, path: string): Omit<Difference, "kind" | "owner">[] {

@@ -20,7 +20,7 @@ import { takeKubectlFields } from "../inventory/kubectl-fields.ts";
 import { reportTask, verboseOnly } from "../../system/progress.ts";
 import { reportUnready, runsPods } from "../rollout/workload-tasks.ts";
 import { closeConnections, keepConnections } from "../rollout/old-connections.ts";
-import { RolloutGuard } from "../rollout/rollout-guard.ts";
+import type { RolloutGuard } from "../rollout/rollout-guard.ts";
 
 export interface ApplySettings {
   readonly kubectl: Kubectl;

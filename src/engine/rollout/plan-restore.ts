@@ -3,7 +3,7 @@ import { jobLabel } from "../../plan/jobs/index.ts";
 import { list, valueAt } from "../../plan/util/index.ts";
 import { describe, type DesiredObject, identityOf, keyOfObject, type KubeObject } from "../runtime/objects.ts";
 import { candidateOf, type ChangePlan, fillUnknowns, type ObjectChange } from "../planner/changes.ts";
-import { LiveObjects } from "../kubernetes/kubectl.ts";
+import type { LiveObjects } from "../kubernetes/kubectl.ts";
 import { followsRelease, type GoodState, withContent } from "../kubernetes/last-good.ts";
 import { deletedOf } from "../inventory/removals.ts";
 import { readinessOf } from "../kubernetes/readiness.ts";
@@ -13,7 +13,7 @@ import { parseQuantity } from "../../plan/objects/index.ts";
 import { claimUsers } from "../../plan/workloads/index.ts";
 import { knownImages } from "../../config/read-known-images.ts";
 import { unknownPaths } from "../runtime/registration.ts";
-import type { ServedRelease } from "./release-history.ts";
+import type { ServedRelease } from "../session/release-history.ts";
 
 /** A failed run, and the release to which its app returns. */
 export interface FailedRun extends Pick<ServedRelease, "members" | "until"> {
@@ -126,8 +126,7 @@ function holdReason(
 function claimLine(now: KubeObject, released: DesiredObject | undefined): string | undefined {
   if (now.kind !== "PersistentVolumeClaim") return undefined;
   if (released === undefined) return `the new claim ${now.metadata.name} stays`;
-  const sizeOf = (claim: KubeObject) =>
-    parseQuantity(valueAt(claim, ["spec", "resources", "requests", "storage"]) as string);
+  const sizeOf = (claim: KubeObject) => parseQuantity(valueAt(claim, ["spec", "resources", "requests", "storage"]));
   return sizeOf(now) === sizeOf(released.object) ? undefined : `the claim ${now.metadata.name} keeps its size`;
 }
 

@@ -3,7 +3,7 @@ import { list, withoutKeys } from "../../plan/util/index.ts";
 import { identityOf, keyOfObject, type KubeObject } from "../runtime/objects.ts";
 import { NotReadyError, type WaitSettings, waitUntilReady } from "./wait.ts";
 import type { VisitorRequest } from "../diagnosis/visitor-requests.ts";
-import type { RolloutRecord, Unproven } from "./release-history.ts";
+import type { RolloutRecord, Unproven } from "../session/release-history.ts";
 import type { Session } from "../session/session.ts";
 import type { KubectlTarget } from "../../system/kubectl.ts";
 import { planWaves } from "../runtime/waves.ts";

@@ -1,7 +1,7 @@
 import { identityOf, keyOf, keyOfObject, type KubeObject, namespaceFlags } from "../runtime/objects.ts";
 import { podsOf, recentExit } from "../kubernetes/workload-pods.ts";
 import type { ObjectChange } from "../planner/changes.ts";
-import type { ReleaseHistory } from "./release-history.ts";
+import type { ReleaseHistory } from "../session/release-history.ts";
 import type { WatchSettings } from "../diagnosis/rollout-watch.ts";
 import { servingKinds, templateOf } from "../kubernetes/live-fields.ts";
 import { referredFiles } from "../kubernetes/last-good.ts";

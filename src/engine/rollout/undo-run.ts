@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { valueAt, withoutKeys } from "../../plan/util/index.ts";
 import { type DesiredObject, identityOf, keyOfObject, type KubeObject } from "../runtime/objects.ts";
 import { awaitReverted, revertWorkloads, type RollbackSettings } from "./rollback.ts";
-import type { ReleaseHistory, RolloutRecord, Unproven } from "./release-history.ts";
+import type { ReleaseHistory, RolloutRecord, Unproven } from "../session/release-history.ts";
 import type { PulumiConfig } from "../stack-file/read-stack.ts";
 import { type FailedRun, memberOf } from "./plan-restore.ts";
 import { type RolloutScope, wasDown } from "./rollout-scope.ts";
@@ -12,7 +12,7 @@ import { restoreApp, type RestoredApp } from "./restore-app.ts";
 import { followsRelease, referredFiles } from "../kubernetes/last-good.ts";
 import { deletedOf } from "../inventory/removals.ts";
 import { servingKinds, templateOf } from "../kubernetes/live-fields.ts";
-import { Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
+import { type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
 import { readinessOf } from "../kubernetes/readiness.ts";
 import { placeholderFinder } from "../session/render-program.ts";
 

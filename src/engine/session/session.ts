@@ -29,7 +29,7 @@ import { planWaves, type Wave } from "../runtime/waves.ts";
 import type { Rollout } from "../engine.ts";
 import type { OffNodes } from "../kubernetes/off-nodes.ts";
 import { isRollback } from "../../config/rollback-run.ts";
-import type { ReleaseHistory } from "../rollout/release-history.ts";
+import type { ReleaseHistory } from "./release-history.ts";
 
 /** Binaries on this machine, looked up on first use. */
 export interface Tools {

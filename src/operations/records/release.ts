@@ -4,7 +4,7 @@ import { inventoryIdentity, releaseLabel, systemNamespace } from "../../engine/i
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { attempt, isMapping, list, parseJson } from "../../plan/util/index.ts";
 import { type Outline, outlineFormat } from "./outline.ts";
-import type { Unproven } from "../../engine/rollout/release-history.ts";
+import type { Unproven } from "../../engine/session/release-history.ts";
 
 /** Sections of a stack file by their keys, such as `quorum:services`. */
 export type Sections = Readonly<Record<string, unknown>>;

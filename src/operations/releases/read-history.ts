@@ -1,6 +1,6 @@
 import { attempt, mapOf } from "../../plan/util/index.ts";
 import type { Run } from "../stack/run.ts";
-import type { ReleaseHistory } from "../../engine/rollout/release-history.ts";
+import type { ReleaseHistory } from "../../engine/session/release-history.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
 import { listReleases, noneIfForbidden, withApps } from "../records/release-store.ts";
 import { hasServed, parseRelease, type Release, releaseNumberOf } from "../records/release.ts";

@@ -40,7 +40,7 @@ import {
 } from "../records/release.ts";
 import { planOutline } from "../records/plan-outline.ts";
 import { podsLine, readReadyPods, type ReadyPods } from "./ready-pods.ts";
-import type { RolloutRecord } from "../../engine/rollout/release-history.ts";
+import type { RolloutRecord } from "../../engine/session/release-history.ts";
 import { currentRebuilds } from "../../config/rebuilds.ts";
 import { recheckRebuilds } from "../images/choose-rebuilds.ts";
 
