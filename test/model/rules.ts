@@ -66,7 +66,7 @@ const rules: Readonly<Record<string, (outcome: Outcome) => Problems>> = {
     }
     if (verb === "rollback" && wish?.objects === undefined) yield "it has restored a release that was never deployed";
     if (verb === "up" && isBehind(outcome)) yield "an older clone has undone a later release";
-    yield* otherObjects(outcome, wish, run.text.match(/^.*\b(stays?|keeps?|except)\b.*$/gm)?.join("\n") ?? "");
+    yield* otherObjects(outcome, wish, exceptionsIn(run.text));
   },
 
   *"a bad release never becomes a success, however often it is repeated"(outcome) {
@@ -80,7 +80,7 @@ const rules: Readonly<Record<string, (outcome: Outcome) => Problems>> = {
     if (run.line.includes("--allow-")) return;
     if (!needsDamaged(outcome)) yield `${run.line} exits with ${run.code}`;
     // No command repairs an app's data, but a rollback still restores all objects.
-    else if (run.line.startsWith("rollback")) yield* otherObjects(outcome, wish, "");
+    else if (run.line.startsWith("rollback")) yield* otherObjects(outcome, wish, exceptionsIn(run.text));
   },
 
   *"no claim and no stored secret is lost"({ before, after }) {
@@ -98,6 +98,7 @@ const rules: Readonly<Record<string, (outcome: Outcome) => Problems>> = {
 export const brokenRules = (outcome: Outcome): string[] =>
   Object.entries(rules).flatMap(([rule, check]) => [...check(outcome)].map((problem) => `${rule}: ${problem}`));
 
+const exceptionsIn = (output: string): string => output.match(/^.*\b(stays?|keeps?|except)\b.*$/gm)?.join("\n") ?? "";
 const mentions = (text: string, name: string): boolean => new RegExp(`\\b${name}(?![\\w-])`).test(text);
 
 /** The services and jobs that may differ from a release that is deployed or serves, if the output names them in this text. */
@@ -234,7 +235,8 @@ export const isMixed = ({ releases, served, objects }: Model): boolean =>
 function isRightlyRefused(outcome: Outcome): boolean {
   const { before, after, run, wish, settings } = outcome;
   if (differences(before.objects, after.objects).length > 0) return false;
-  if (run?.line === "rollback") return wish === undefined && !before.releases.has(before.deployed + 1);
+  if (run?.line === "rollback")
+    return !before.releases.has(before.deployed + 1) && /no deployed release before|has the same images/.test(run.text);
   if (run?.line.startsWith("rollback") === true) return wish?.objects === undefined;
   if (run?.input !== undefined) return isMixed(before);
   const givesUpData = Object.keys(settings).some((key) => /mount|size/.test(key) && wish?.settings[key] === undefined);

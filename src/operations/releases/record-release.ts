@@ -43,6 +43,7 @@ import { podsLine, readReadyPods, type ReadyPods } from "./ready-pods.ts";
 import type { RolloutRecord } from "../../engine/session/release-history.ts";
 import { currentRebuilds } from "../../config/rebuilds.ts";
 import { recheckRebuilds } from "../images/choose-rebuilds.ts";
+import { servicesIn } from "../records/keep-data.ts";
 
 /** The stored release of a run that has no result yet. */
 interface Started {
@@ -206,13 +207,24 @@ async function finishRelease(
 
 /** Which release the app has after a failed one, if that is certain. */
 function outcomeOf({ release, earlier, record }: Started): Pick<Release, "serving" | "stillDown" | "outline"> {
-  const served = earlier.flatMap((object) => attempt(() => parseRelease(object)) ?? []).find(hasServed);
+  const releases = earlier.flatMap((object) => attempt(() => parseRelease(object)) ?? []);
+  const served = releases.find(hasServed);
   if (served === undefined) return {};
+  // A rollback that has failed serves under the number of its target, but has kept the data of later releases.
+  const keptBy = ({ config }: Release, target: number): string[] =>
+    Object.entries(servicesIn(config)).flatMap(([name, service]) => {
+      const wanted = servicesIn(releases.find((other) => other.number === target)?.config ?? config)[name];
+      return isDeepStrictEqual(service, wanted) ? [] : `${name} keeps what its data need of a later release`;
+    });
   const number = served.serving?.number ?? served.number;
   const { stillDown, returned } = record ?? {};
   if (stillDown !== undefined) {
     const down = [...stillDown.values()].map(({ metadata }) => `${metadata.name} does not work`);
-    return { stillDown: [...stillDown.keys()], serving: { number: release.rollbackTo ?? number, exceptions: down } };
+    const target = release.rollbackTo ?? number;
+    return {
+      stillDown: [...stillDown.keys()],
+      serving: { number: target, exceptions: [...keptBy(release, target), ...down] },
+    };
   }
   if (returned === undefined) return {};
   const sections = new Set(otherChanges(served.config, release.config).map((key) => `quorum:${key.split(".")[0]}`));
@@ -222,7 +234,7 @@ function outcomeOf({ release, earlier, record }: Started): Pick<Release, "servin
   const held = release.outline?.members.filter(({ name }) => returned.held.has(name)) ?? [];
   const running = new Map([...members, ...held].map((member) => [`${member.kind} ${member.name}`, member]));
   return {
-    serving: { number, exceptions: [...returned.exceptions, ...others] },
+    serving: { number, exceptions: [...keptBy(served, number), ...returned.exceptions, ...others] },
     outline: release.outline && { ...(served.outline ?? release.outline), members: [...running.values()] },
   };
 }
