@@ -1,3 +1,4 @@
+import { type Call, calleeOf } from "../../plan/calls/index.ts";
 import { mapOf, mapValues, present } from "../../plan/util/index.ts";
 import type { Release, Sections } from "./release.ts";
 import { sharedClaimOf, type WorkloadKind } from "../../plan/services/index.ts";
@@ -90,7 +91,16 @@ export function keepData(earlier: Sections, release: LaterRelease, section: stri
   });
   const successors = Object.keys(earlier).map(laterName);
   const added = now.filter(({ service }) => isDeployed && !successors.includes(service));
-  return { ...restored, ...Object.fromEntries(added.map(({ service }) => [service, later[service]])) };
+  const kept = Object.fromEntries(added.map(({ service }) => [service, mapOf(later[service])]));
+  const removed = Object.keys(later).filter((name) => !Object.hasOwn({ ...restored, ...kept }, name));
+  return { ...restored, ...mapValues(kept, (service) => withoutCalls(service, removed)) };
+}
+
+/** A call of a service that the rollback removes would make the whole app invalid. */
+function withoutCalls(service: Sections, removed: readonly string[]): Sections {
+  const { calls } = service;
+  if (!Array.isArray(calls)) return service;
+  return { ...service, calls: (calls as Call[]).filter((call) => !removed.includes(calleeOf(call))) };
 }
 
 /** A claim can neither shrink nor change its class. */
