@@ -68,8 +68,17 @@ export function preparePulumiProject(
   return { directory, env: variables, secrets };
 }
 
-/** The CLI parses some unquoted strings as dates or numbers, unlike newer YAML parsers. */
-const forCli = (document: object) => stringify(document, { compat: "yaml-1.1" });
+/**
+ * The CLI parses some unquoted strings as dates or numbers, unlike newer YAML parsers. When it saves the file, it adds line breaks to
+ * folded text.
+ */
+const forCli = (document: object) =>
+  stringify(document, {
+    compat: "yaml-1.1",
+    doubleQuotedAsJSON: true,
+    defaultStringType: "QUOTE_DOUBLE",
+    defaultKeyType: "PLAIN",
+  });
 
 function ownBackendVariables(workspace: Workspace, state: string, env: Environment): Record<string, string> {
   mkdirSync(state, { recursive: true, mode: 0o700 });

@@ -67,6 +67,16 @@ describe("where the Pulumi CLI runs", () => {
     expect(parse(text, { version: "1.1" })).toMatchObject({ config: { "quorum:x": values } });
   });
 
+  test("the copy has a file's text on one line, as the CLI changes folded text when it sets a secret", () => {
+    const script = `if ${"a long condition ".repeat(8)}; then\n  echo "yes"\nfi\n`;
+    const workspace = temporaryWorkspace({
+      ...files,
+      "Pulumi.dev.yaml": JSON.stringify({ config: { "quorum:x": { script } } }),
+    });
+    const { directory } = preparePulumiProject(workspace, { stack: "dev" }, "own", {});
+    expect(readFileSync(join(directory, "Pulumi.dev.yaml"), "utf8")).toContain(JSON.stringify(script));
+  });
+
   test("only the locks of killed runs are removed", () => {
     const workspace = temporaryWorkspace(files);
     const env = secret;
