@@ -63,4 +63,8 @@ test("under Pulumi's engine, a failed resource is rolled back and retried, and C
   await run(up, "ctrl-c");
   expect(live("ConfigMap", "shop-1.5")).toContain("unfinished");
   expect(live("Deployment", "web")).toContain('"ctrl-c"');
+
+  // Pulumi's state lacks the cancelled write.
+  expect(await run(up, "second")).toContain("release 6 is deployed");
+  expect(live("Deployment", "web")).toContain('"second"');
 }, 600_000);

@@ -18,12 +18,12 @@ export const nameOf = ({ kind, metadata }: KubeObject): string => `${kind}/${met
  * The annotations with which Pulumi writes the objects that its state is wrong about, and does not wait for workloads that are already down.
  * Otherwise objects keep the values that they have, which is no change.
  *
- * @param inventory the direct engine's, if `dev` has changed objects and the state is not refreshed
+ * @param isStale whether the state may be wrong about any object, as after `dev`, or after a write that Pulumi has cancelled
  */
 export function annotationsFor(
   changes: readonly ObjectChange[],
   isUp: boolean,
-  inventory?: KubeObject,
+  isStale: boolean = false,
 ): RunAnnotations {
   const needed = new Set(changes.flatMap(({ action, desired }) => (action === "same" ? [] : desired.dependencies)));
   // The provider would wait for ten minutes, and fail. Whether such a workload fails the run is decided afterwards.
@@ -33,7 +33,7 @@ export function annotationsFor(
     (isUp ? !readinessOf(live).ready && !needed.has(desired.urn) : skipsAwait(live));
   const entries = [...Map.groupBy(changes, ({ object }) => nameOf(object))].map(([name, namesakes]) => {
     const annotations = present({
-      [reappliedAnnotation]: reappliedOf(namesakes, isUp, inventory),
+      [reappliedAnnotation]: reappliedOf(namesakes, isUp, isStale),
       [skipAwaitAnnotation]: namesakes.some(isSkipped) ? "true" : undefined,
     });
     return [name, annotations] as const;
@@ -42,18 +42,14 @@ export function annotationsFor(
 }
 
 /** Objects with one name in several namespaces share the latest value, as a program knows an object's namespace only later. */
-function reappliedOf(
-  namesakes: readonly ObjectChange[],
-  isUp: boolean,
-  inventory: KubeObject | undefined,
-): string | undefined {
+function reappliedOf(namesakes: readonly ObjectChange[], isUp: boolean, isStale: boolean): string | undefined {
   const updated = namesakes.filter(({ action, object }) => action === "update" && object.kind !== "Job");
   // The rollback of an earlier quorum has left only its field manager. A preview must not take an unknown image for a change.
   const isRolledBack = ({ live, fields }: ObjectChange) =>
     live !== undefined &&
     (isUp || fields.some(({ to }) => to !== unknown)) &&
     managersOf(live).some(({ manager, operation }) => manager === rollbackManager && operation === "Update");
-  const written = updated.length === 0 ? undefined : (inventory ?? updated.find(isRolledBack)?.live);
+  const written = updated.find((change) => isStale || isRolledBack(change))?.live;
   if (written !== undefined) return String(written.metadata["resourceVersion"]);
   const values = namesakes.flatMap(({ live }) => (live && annotationsOf(live)[reappliedAnnotation]) ?? []);
   return values.toSorted((a, b) => Number(b) - Number(a))[0];

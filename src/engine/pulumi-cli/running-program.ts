@@ -29,7 +29,7 @@ export async function checkProgram(session: Session, program: RunningProgram): P
   refuseTransfers(checked);
   warnAboutReruns(session, checked);
   await reportChecks(session, checked);
-  program.proceed(annotationsFor(checked.cluster?.plan.changes ?? [], false, checked.cluster?.inventory));
+  program.proceed(annotationsFor(checked.cluster?.plan.changes ?? [], false, checked.cluster?.inventory !== undefined));
 }
 
 /** Checks the run of a program, lets it continue, and ends it as quorum's own `up` of the Pulumi CLI. */
@@ -43,9 +43,12 @@ export async function superviseProgram(
   warnAboutReruns(session, checked);
   const { cluster } = checked;
   let built: readonly string[] = [];
-  await supervise({ ...session, onRollout, history, lacksTimeoutOption: true }, checked, async (report, stuck) => {
+  const earlier = await history?.();
+  const isStale = cluster?.inventory !== undefined || Object.keys(earlier?.unproven ?? {}).length > 0;
+  const supervised = { ...session, onRollout, history: () => Promise.resolve(earlier), lacksTimeoutOption: true };
+  await supervise(supervised, checked, async (report, stuck) => {
     stuck?.addEventListener("abort", program.stop);
-    program.proceed(annotationsFor(cluster?.plan.changes ?? [], true, cluster?.inventory));
+    program.proceed(annotationsFor(cluster?.plan.changes ?? [], true, isStale));
     const failure = "pulumi up has failed";
     for await (const { images, declared, failed } of program.messages) {
       if (failed === true) return { failure };
