@@ -17,7 +17,7 @@ import { dockerHost } from "../../../src/local/tools.ts";
 // The sequences and rules of test/model on the local cluster, with the installed package and Pulumi's real provider.
 // `-t plain:` selects an engine.
 
-vi.setConfig({ maxConcurrency: 9 });
+vi.setConfig({ maxConcurrency: 6 });
 
 const installed = new UserRepository("shop", smallApp("unused", 8080));
 const cli = new RealCli();

@@ -23,14 +23,14 @@ export interface RealSettings {
   /** A project after `npm install` and `quorum init`. */
   readonly installed: UserRepository;
   readonly cli: RealCli;
-  /** The progress deadline of each Deployment. @default 45 */
+  /** The progress deadline of each Deployment. @default 60 */
   readonly progressSeconds?: number;
   /** Further sections of the stack file. @default none */
   readonly sections?: object;
 }
 
 /** The provider gives up on a workload after this program's timeout, in place of ten minutes. */
-const program = `const customTimeouts = { create: "100s", update: "100s" };
+const program = `const customTimeouts = { create: "120s", update: "120s" };
 module.exports = () => {
   require("@pulumi/pulumi").runtime.registerStackTransformation(({ type, props, opts }) =>
     type.startsWith("kubernetes:apps/") ? { props, opts: { ...opts, customTimeouts } } : undefined);
@@ -102,8 +102,10 @@ export class RealWorld implements World {
   async commit(app: Readonly<Record<string, object>>, files: Readonly<Record<string, string>>): Promise<void> {
     const services = mapValues(mapOf(app["services"]), (service) => ({
       ...mapOf(service),
-      ...{ resources: { cpuMillis: 5, memoryMiB: 32 }, gracePeriodSeconds: 10 },
-      ...(mapOf(service)["kind"] === undefined && { progressSeconds: this.#settings.progressSeconds ?? 45 }),
+      ...{ resources: { cpuMillis: 15, memoryMiB: 32 }, gracePeriodSeconds: 10 },
+      // Stacks that deploy side by side leave little CPU time to their pods.
+      ...("probes" in mapOf(service) && { probes: { path: mapOf(service)["probes"], timeoutSeconds: 10 } }),
+      ...(mapOf(service)["kind"] === undefined && { progressSeconds: this.#settings.progressSeconds ?? 60 }),
     }));
     this.#isRecreated ||= valueAt(services, ["web", "volumes"]) !== undefined;
     this.repository.write(files);
