@@ -17,6 +17,7 @@ export const regressions: Readonly<Record<string, string>> = {
     "up worker.mount=/storage; up worker.v=2 db.v=1; break worker; rollback 2",
   "a rollback that keeps a database, and removes a service that it calls": "up api.v=1 db.calls=api; rollback",
   "an up after a mistyped secret that could not be undone": "secret mistyped !rollout; repeat; up",
-  "a mistyped secret in an interrupted release": "secret mistyped !record; up db.v=1 !rollout; recover",
+  "a mistyped secret in an interrupted release":
+    "secret mistyped !record; up db.v=1 web.mount=/storage !rollout; recover",
   "a secret that the automatic rollback cannot restore": "secret mistyped !rollout; up db.v=1; recover",
 };

@@ -4,7 +4,7 @@ import { changedWorkloads, readLive, refuseBuilds, runningOr, withoutNewBuilds }
 import { digestsOf, hasServed, type Release, releaseName, type Sections } from "../records/release.ts";
 import { appContent, wholeConfig } from "./app-content.ts";
 import { restoreSections, withDigests, withOtherSections } from "../records/restore-sections.ts";
-import { keepingJobs } from "../../config/rollback-run.ts";
+import { asRollback, keepingJobs } from "../../config/rollback-run.ts";
 import { validateRestored } from "./restore-release.ts";
 import { keepRunningSecrets } from "../secrets/kept-secrets.ts";
 import { servingKinds } from "../../engine/kubernetes/live-fields.ts";
@@ -14,6 +14,7 @@ import { list, valueAt } from "../../plan/util/index.ts";
 import { appChanges, hasNewSecret, otherChanges } from "./release-changes.ts";
 import { withoutSecrets } from "../records/release-secrets.ts";
 import { exceptionLines } from "./exception-lines.ts";
+import { refuseOlderClaims } from "./older-claims.ts";
 
 /**
  * The run with the last deployed release, for a deployment that changes only secrets. Later releases are never continued, as they may be
@@ -35,9 +36,10 @@ export async function readServingApp(run: Run): Promise<Run> {
   const digests = { ...digestsOf(release), ...Object.fromEntries(running) };
   const restore = (sections: Sections, app = wholeConfig(release)): Sections =>
     restoreSections(withOtherSections(sections, release.config), app, later);
+  const pin = (sections: Sections): Sections => withoutNewBuilds(withDigests(restore(sections), digests));
   const restored = stack.with({
     allowsTags: false,
-    rewrite: (sections) => keepingJobs(withoutNewBuilds(withDigests(restore(sections), digests))),
+    rewrite: (sections) => keepingJobs(pin(sections)),
   });
   const config = validateRestored(restored, release, "available");
   refuseBuilds(config);
@@ -69,6 +71,10 @@ export async function readServingApp(run: Run): Promise<Run> {
         `release ${other.number} is ${other.result}, and its changes may be in effect (${list(undone)}), so no pod was replaced. First undo it with npx quorum rollback ${release.number} --stack ${stack.name}, or complete it with npx quorum up`,
       );
   }
+  // Only a rollback may unmount a claim that a later release has added.
+  const rollsBack = isRepair && later.some((other) => appChanges(release, other).length > 0);
+  if (rollsBack) refuseOlderClaims(release, restore(stack.sections()), later);
+  const deployed = rollsBack ? kept.stack.with({ rewrite: (sections) => asRollback(pin(sections)) }) : kept.stack;
   log(`the app stays at ${releaseName(release)}`);
   if (Object.keys({ ...config.manifests, ...config.charts }).length > 0)
     log("manifests and charts are deployed as this checkout has them");
@@ -76,7 +82,7 @@ export async function readServingApp(run: Run): Promise<Run> {
   const sections = stack.sections();
   const content = { config: restore(withoutSecrets(sections), release.config), app: appContent(restore(sections)) };
   for (const line of exceptionLines(release, content.config, later)) log(line);
-  return { ...kept, restores: { ...release, ...content } };
+  return { ...kept, stack: deployed, restores: { ...release, ...content } };
 }
 
 /** A release has neither the files of manifests and charts, nor access to hosts. The namespaces decide where a value is stored. */
