@@ -74,7 +74,9 @@ export async function readServingApp(run: Run): Promise<Run> {
   // Only a rollback may unmount a claim that a later release has added.
   const rollsBack = isRepair && later.some((other) => appChanges(release, other).length > 0);
   if (rollsBack) refuseOlderClaims(release, restore(stack.sections()), later);
-  const deployed = rollsBack ? kept.stack.with({ rewrite: (sections) => asRollback(pin(sections)) }) : kept.stack;
+  const deployed = rollsBack
+    ? await keepRunningSecrets({ ...run, stack: restored.with({ rewrite: (sections) => asRollback(pin(sections)) }) })
+    : kept;
   log(`the app stays at ${releaseName(release)}`);
   if (Object.keys({ ...config.manifests, ...config.charts }).length > 0)
     log("manifests and charts are deployed as this checkout has them");
@@ -82,7 +84,7 @@ export async function readServingApp(run: Run): Promise<Run> {
   const sections = stack.sections();
   const content = { config: restore(withoutSecrets(sections), release.config), app: appContent(restore(sections)) };
   for (const line of exceptionLines(release, content.config, later)) log(line);
-  return { ...kept, stack: deployed, restores: { ...release, ...content } };
+  return { ...deployed, restores: { ...release, ...content } };
 }
 
 /** A release has neither the files of manifests and charts, nor access to hosts. The namespaces decide where a value is stored. */
