@@ -67,4 +67,4 @@ test("under Pulumi's engine, a failed resource is rolled back and retried, and C
   // Pulumi's state lacks the cancelled write.
   expect(await run(up, "second")).toContain("release 6 is deployed");
   expect(live("Deployment", "web")).toContain('"second"');
-}, 600_000);
+});
