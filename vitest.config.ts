@@ -24,11 +24,11 @@ const waitingTests = [
 
 /**
  * Node loads these directories itself, once per worker; vitest would load them again after each `vi.resetModules()`, and
- * slow down every call between modules. No test mocks them. Coverage only counts the modules that vitest loads.
+ * slow down every call between modules. Tests can only spy on prompts. Coverage only counts the modules that vitest loads.
  */
 const loadedByNode = process.argv.includes("--coverage")
   ? []
-  : ["components", "policy", "src/(config|local|oci|plan|system)"].map(
+  : ["components", "policy", "src/(config|local|oci|plan|system(?!/prompt))"].map(
       (folder) => new RegExp(`^${import.meta.dirname.replaceAll(/[^\w/]/g, ".")}/${folder}/`),
     );
 
