@@ -185,6 +185,6 @@ test("the Pulumi CLI gets the app that runs, too", async () => {
   const { run } = await liveStack();
   const deployed = recordingPulumi();
   expectOutput(await run(`${replace} --engine cli`, { ...edited, hasLogin: true }), "the app stays at release 1");
-  expect(deployed()).toMatch(/digest: sha256:[^]*VERSION: good[^]*quorum-run:encrypted: .*"KEY"/);
+  expect(deployed()).toMatch(/digest: "sha256:[^]*VERSION: "good"[^]*quorum-run:encrypted: .*"KEY\\"/);
   expect(deployed()).not.toMatch(/edited|api:/);
 });
