@@ -86,7 +86,10 @@ const table = {
     paths: [
       ...ingress,
       ...["data/rules/", "components/programs/etcd-care/", "tools/package/", "Pulumi.prod.yaml"],
-      ...under("src", "config/ cli/diff/ operations/gitops/ engine/hosts/ engine/pulumi-cli/ local/toolchain/traefik/"),
+      ...under(
+        "src",
+        "config/ cli/diff/ operations/gitops/ engine/hosts/ engine/pulumi-cli/ program/supervisor local/toolchain/traefik/",
+      ),
       ...under("src/plan", "control-plane/ delivery/ monitoring/scrape/ platform/load-balancer"),
     ],
   },

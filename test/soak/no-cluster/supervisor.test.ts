@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { packageRoot } from "../../src/system/paths.ts";
-import { RealCli } from "../e2e/support/real-engine/real-cli.ts";
-import { fakeProgram } from "../support/fake-program.ts";
-import { sourceCopy } from "../support/installed-copy.ts";
-import { fakeKubectl } from "../support/served-programs.ts";
-import { broken } from "../support/stored-cluster.ts";
-import { temporaryDirectory } from "../support/temporary-files.ts";
+import { packageRoot } from "../../../src/system/paths.ts";
+import { RealCli } from "../../e2e/support/real-engine/real-cli.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { sourceCopy } from "../../support/installed-copy.ts";
+import { fakeKubectl } from "../../support/served-programs.ts";
+import { broken } from "../../support/stored-cluster.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 const runInClone = sourceCopy();
 const pulumi = join(import.meta.dirname, "../e2e/support/real-engine/pulumi.ts");
