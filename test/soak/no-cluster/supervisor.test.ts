@@ -9,7 +9,7 @@ import { broken } from "../../support/stored-cluster.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 const runInClone = sourceCopy();
-const pulumi = join(import.meta.dirname, "../e2e/support/real-engine/pulumi.ts");
+const pulumi = join(import.meta.dirname, "../../e2e/support/real-engine/pulumi.ts");
 
 /** Applies objects to the fake cluster. It fails at a broken one, and sends Ctrl-C to its CLI at one that asks for that. */
 const provider = `async function apply(outs) {
