@@ -12,11 +12,13 @@ async function comparedInputs(key: string, setting: "privateKey" | "privateKeyFi
   const dev = runnableSections("dev");
   const ssh = { [setting]: setting === "privateKey" ? key : file };
   const { resources } = await runProgram({ ...dev, controlPlane: { ...dev["controlPlane"], ssh } });
-  return resources.map(({ inputs, ignoreChanges }) =>
+  const compared = resources.map(({ inputs, ignoreChanges }) =>
     JSON.stringify(inputs, (field, value: unknown) =>
       ignoreChanges.includes(`connection.${field}`) ? undefined : value,
     ),
   );
+  // Resources that do not depend on each other are registered in any order.
+  return compared.sort();
 }
 
 it("another user's key file changes no resource, unlike a new key of the stack itself", async () => {
