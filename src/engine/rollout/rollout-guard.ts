@@ -3,7 +3,7 @@ import { list, withoutKeys } from "../../plan/util/index.ts";
 import { identityOf, keyOfObject, type KubeObject } from "../runtime/objects.ts";
 import { NotReadyError, type WaitSettings, waitUntilReady } from "./wait.ts";
 import type { VisitorRequest } from "../diagnosis/visitor-requests.ts";
-import type { RolloutRecord, Unproven } from "../session/release-history.ts";
+import { isWorkOnHosts, type RolloutRecord, type Unproven } from "../session/release-history.ts";
 import type { Session } from "../session/session.ts";
 import type { KubectlTarget } from "../../system/kubectl.ts";
 import { planWaves } from "../runtime/waves.ts";
@@ -77,7 +77,7 @@ export class RolloutGuard implements RolloutRecord {
       AnswerWatch.start(
         settings,
         changes,
-        history?.needsAll === true && history.restores ? new Map() : scope.inherited,
+        history !== undefined && isWorkOnHosts(history) ? new Map() : scope.inherited,
       ),
     ]);
     const others = changes.map(({ object }) => identityOf(object));
@@ -151,10 +151,10 @@ export class RolloutGuard implements RolloutRecord {
     const suspects = failed.filter((object) => history?.hasNewSecret(object)).map(keyOfObject);
     const unchecked = Object.entries(this.unproven).filter(([key]) => this.#isBystander(key) || suspects.includes(key));
     this.unproven = { ...(isTargeted && others), ...Object.fromEntries(unchecked) };
+    if (failed.length > 0) this.stillDown = new Map(failed.map((object) => [keyOfObject(object), object]));
     const timeoutSeconds = Math.min(this.#settings.timeoutSeconds, patienceSeconds);
     await warnOfDown(bystanders, { ...this.#settings, timeoutSeconds });
     if (this.#deferred.length === 0) return;
-    this.stillDown = new Map(failed.map((object) => [keyOfObject(object), object]));
     const causes = this.#deferred.map(({ message }) => message);
     throw new NotReadyError([...causes, `${wereDown(failed)}, so nothing is undone`].join("\n"), failed);
   }
@@ -184,12 +184,7 @@ async function warnOfDown(workloads: readonly KubeObject[], settings: WaitSettin
   const quiet = { ...settings, answers: undefined, failsFast: true, onDiagnoses: () => undefined };
   await waitUntilReady(workloads, quiet).catch(async (error: unknown) => {
     if (!(error instanceof NotReadyError)) throw error;
-    settings.log(
-      [
-        `warning: ${wereDown(error.objects)}, and this run has not changed that:`,
-        ...error.message.split("\n").slice(1),
-      ].join("\n"),
-    );
+    settings.log(`warning: ${wereDown(error.objects)}, and this run has not changed that:\n${error.causes}`);
     const named = error.objects.map(keyOfObject);
     await warnOfDown(
       workloads.filter((object) => !named.includes(keyOfObject(object))),

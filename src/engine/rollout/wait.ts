@@ -55,12 +55,15 @@ export interface WaitSettings extends WatchSettings {
 export class NotReadyError extends Error {
   /** The objects' state when the wait ended. */
   readonly objects: readonly KubeObject[];
+  /** The part of the message that has no heading and no advice to run the command again. */
+  readonly causes: string;
 
-  constructor(message: string, objects: readonly KubeObject[]) {
+  constructor(causes: string, objects: readonly KubeObject[], heading?: string) {
     // Admission control also repeats values when it rejects a workload's pods.
-    super(maskSecrets(message));
+    super(maskSecrets(heading === undefined ? causes : `${heading}\n${causes}`));
     this.name = "NotReadyError";
     this.objects = objects;
+    this.causes = maskSecrets(causes);
   }
 }
 
@@ -275,10 +278,11 @@ async function notReady(
     (object) => subjectOf(object, services).name,
   );
   const jobs = stuck.map(({ object }) => subjectOf(object, services)).filter(({ key }) => key?.startsWith("jobs."));
-  const lines = [
+  const heading =
     stuck.length === 0
       ? `not ready after ${timeoutSeconds} s; fix the cause${lacksTimeoutOption ? "" : ", or increase --timeout,"} and ${retryAdvice(restores)}:`
-      : `${list(names)} ${names.length === jobs.length ? "failed" : `${names.length === 1 ? "does" : "do"} not become ready`}${failsFast ? "" : `; fix the cause and ${retryAdvice(restores)}`}:`,
+      : `${list(names)} ${names.length === jobs.length ? "failed" : `${names.length === 1 ? "does" : "do"} not become ready`}${failsFast ? "" : `; fix the cause and ${retryAdvice(restores)}`}:`;
+  const lines = [
     ...diagnoses.flatMap(({ lines }) => lines),
     ...(await Promise.all(others)),
     ...jobs.map(({ name }) => `to repeat ${name} without a change: npx quorum job run ${name}`),
@@ -286,5 +290,6 @@ async function notReady(
   return new NotReadyError(
     lines.join("\n"),
     failed.map(({ object }) => object),
+    heading,
   );
 }

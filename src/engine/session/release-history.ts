@@ -25,6 +25,10 @@ export interface ReleaseHistory {
   readonly served: ServedRelease | undefined;
 }
 
+/** Whether the run is an operation on hosts, which deploys what the cluster already runs. */
+export const isWorkOnHosts = ({ needsAll, restores }: Pick<ReleaseHistory, "needsAll" | "restores">): boolean =>
+  needsAll && restores;
+
 export interface ServedRelease {
   /** The values with which the program declares its objects. @throws if it cannot be restored */
   readonly config: () => Promise<PulumiConfig>;

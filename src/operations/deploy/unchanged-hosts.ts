@@ -7,22 +7,13 @@ import { readCiKubeconfig } from "../../engine/kubernetes/ci-kubeconfig.ts";
 import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { hostStepReferences, planControlPlane } from "../../plan/control-plane/index.ts";
 import { hostScripts } from "../../plan/control-plane/steps/index.ts";
-import {
-  attempt,
-  contentHash,
-  formatProblem,
-  list,
-  mapOf,
-  type Problem,
-  valueAt,
-  withoutKeys,
-} from "../../plan/util/index.ts";
+import { contentHash, formatProblem, list, mapOf, type Problem, valueAt, withoutKeys } from "../../plan/util/index.ts";
 import { hostStepArgs, lacksSshAgent } from "../../program/host-step-args.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
 import { engineOf, ignoreOutage, lacksKubeconfig } from "../stack/open-engine.ts";
 import { withoutSecrets } from "../records/release-secrets.ts";
-import { listReleases } from "../records/release-store.ts";
-import { parseRelease, type Sections } from "../records/release.ts";
+import { listReleases, readableReleases } from "../records/release-store.ts";
+import type { Sections } from "../records/release.ts";
 import type { Run } from "../stack/run.ts";
 import { refuseOtherStacks } from "../hosts/other-stacks.ts";
 import { loginProblems } from "../hosts/reach-hosts.ts";
@@ -103,8 +94,7 @@ async function compareSteps(stack: Stack, isDirect: boolean): Promise<"same" | "
   const recorded = await recordedHash(kubectl);
   if (recorded === stepsHash(stack)) return "same";
   if (recorded === undefined) return "unknown";
-  const last = (await listReleases(kubectl, { stack: stack.name, owner: config.owner }))
-    .flatMap((object) => attempt(() => parseRelease(object)) ?? [])
+  const last = readableReleases(await listReleases(kubectl, { stack: stack.name, owner: config.owner }))
     // Only the direct engine has run all host steps before it starts a release.
     .find(({ result }) => result === "deployed" || (isDirect && result !== "partial"));
   if (last === undefined) return "unknown";

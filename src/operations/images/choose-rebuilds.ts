@@ -1,13 +1,13 @@
 import { randomUUID } from "node:crypto";
 import type { Run } from "../stack/run.ts";
-import { attempt, list, withoutKeys } from "../../plan/util/index.ts";
+import { list, withoutKeys } from "../../plan/util/index.ts";
 import { pageImage } from "../../plan/catalog/index.ts";
 import { reachCluster } from "../stack/reach-cluster.ts";
 import { currentRebuilds, type Rebuilds, setRebuilds } from "../../config/rebuilds.ts";
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
-import { hasServed, parseRelease, type Release } from "../records/release.ts";
+import { hasServed, type Release } from "../records/release.ts";
 import { readForGuard } from "../stack/open-cluster.ts";
-import { listReleases } from "../records/release-store.ts";
+import { listReleases, readableReleases } from "../records/release-store.ts";
 import { ExitError } from "../../system/errors.ts";
 import { refusedExitCode } from "../../engine/inventory/data-guards.ts";
 
@@ -50,7 +50,7 @@ export async function chooseRebuilds(run: Run<RebuildArguments>): Promise<void> 
 
 async function releasedRebuilds({ stack }: Run): Promise<Rebuilds["ids"]> {
   const stored = await readForGuard(stack, (kubectl, { owner }) => listReleases(kubectl, { stack: stack.name, owner }));
-  return rebuildsOf(stored?.flatMap((object) => attempt(() => parseRelease(object)) ?? []) ?? []);
+  return rebuildsOf(readableReleases(stored ?? []));
 }
 
 /** A rebuild whose release has failed does not count, as the new base may be the cause. */

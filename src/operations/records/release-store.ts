@@ -33,6 +33,10 @@ export async function listReleases(kubectl: Kubectl, { stack, owner }: StackId):
   return stored.sort((a, b) => releaseNumberOf(b) - releaseNumberOf(a));
 }
 
+/** Leaves out those that are damaged, or of a newer quorum. */
+export const readableReleases = (stored: readonly KubeObject[]): Release[] =>
+  stored.flatMap((object) => attempt(() => parseRelease(object)) ?? []);
+
 /** A stack's releases, the latest first. @throws if one cannot be read */
 export async function readReleases(kubectl: Kubectl, id: StackId): Promise<Release[]> {
   return (await listReleases(kubectl, id)).map(parseRelease);
@@ -94,10 +98,7 @@ export function expiredReleases(earlier: readonly KubeObject[]): KubeObject[] {
 }
 
 export async function deleteReleases(kubectl: Kubectl, id: ReleaseOwner, stored: readonly KubeObject[]): Promise<void> {
-  const apps = appIdentities(
-    id,
-    stored.flatMap((object) => attempt(() => parseRelease(object)) ?? []),
-  );
+  const apps = appIdentities(id, readableReleases(stored));
   if (apps.length > 0) await kubectl.remove(apps, deleteSeconds).catch(noneIfForbidden);
   if (stored.length > 0) await kubectl.remove(stored.map(identityOf), deleteSeconds);
 }

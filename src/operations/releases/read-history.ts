@@ -1,9 +1,9 @@
-import { attempt, mapOf } from "../../plan/util/index.ts";
+import { mapOf } from "../../plan/util/index.ts";
 import type { Run } from "../stack/run.ts";
-import type { ReleaseHistory } from "../../engine/session/release-history.ts";
+import { isWorkOnHosts, type ReleaseHistory } from "../../engine/session/release-history.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
-import { listReleases, noneIfForbidden, withApps } from "../records/release-store.ts";
-import { hasServed, parseRelease, type Release, releaseNumberOf } from "../records/release.ts";
+import { listReleases, noneIfForbidden, readableReleases, withApps } from "../records/release-store.ts";
+import { hasServed, type Release, releaseNumberOf } from "../records/release.ts";
 import { isRollback } from "../../config/rollback-run.ts";
 import type { PulumiConfig } from "../../engine/stack-file/read-stack.ts";
 import { imageLocation, unrecordedImages } from "../records/running-release.ts";
@@ -20,7 +20,7 @@ export async function readHistory(run: Run, needsAll: boolean): Promise<ReleaseH
   const { config, kubectl } = await openStackCluster(stack);
   const id = { stack: stack.name, owner: config.owner ?? "" };
   const stored = await listReleases(kubectl, id).catch(noneIfForbidden);
-  const releases = stored.flatMap((object) => attempt(() => parseRelease(object)) ?? []);
+  const releases = readableReleases(stored);
   const [latest] = releases;
   if (latest === undefined) return undefined;
   const recent = releases.slice(0, releases.findIndex(hasServed) + 1);
@@ -28,7 +28,7 @@ export async function readHistory(run: Run, needsAll: boolean): Promise<ReleaseH
   const restores = isRollback(stack.values().values);
   // A return would undo what `--target` has deployed on purpose, and with `--target` it cannot undo what other runs have left.
   const mayReturn =
-    !(needsAll && restores) &&
+    !isWorkOnHosts({ needsAll, restores }) &&
     recent.every(({ result }) => result !== "partial") &&
     (options.targets === undefined || latest === served || latest.serving !== undefined);
   const members = recent.flatMap(({ config: sections }) =>

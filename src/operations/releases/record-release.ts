@@ -6,7 +6,7 @@ import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { pageImage } from "../../plan/catalog/index.ts";
 import { parseImage, ownRepository } from "../../plan/images/index.ts";
-import { attempt, list, present, withoutKeys } from "../../plan/util/index.ts";
+import { list, present, withoutKeys } from "../../plan/util/index.ts";
 import { describeFailure, ExitError, Interrupted } from "../../system/errors.ts";
 import { userName } from "../../system/lock.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
@@ -23,6 +23,7 @@ import {
   expiredReleases,
   lastDeployed,
   listReleases,
+  readableReleases,
   storeApp,
   updateRelease,
   withApps,
@@ -31,7 +32,6 @@ import {
   appOf,
   digestsOf,
   hasServed,
-  parseRelease,
   type Release,
   releaseName,
   releaseNumberOf,
@@ -102,7 +102,7 @@ async function startRelease(run: Run, rollout: Rollout, begun: Started | undefin
   const id = { stack: stack.name, owner: config.owner };
   const isStored = begun?.isNew === true;
   const earlier = isStored ? begun.earlier : await listReleases(kubectl, id);
-  const readable = earlier.flatMap((object) => attempt(() => parseRelease(object)) ?? []);
+  const readable = readableReleases(earlier);
   const [running] = await withApps(kubectl, id, readable.filter(({ result }) => result === "deployed").slice(0, 1));
   await recheckCheckout(run, running);
   recheckRebuilds(readable);
@@ -207,7 +207,7 @@ async function finishRelease(
 
 /** Which release the app has after a failed one, if that is certain. */
 function outcomeOf({ release, earlier, record }: Started): Pick<Release, "serving" | "stillDown" | "outline"> {
-  const releases = earlier.flatMap((object) => attempt(() => parseRelease(object)) ?? []);
+  const releases = readableReleases(earlier);
   const served = releases.find(hasServed);
   if (served === undefined) return {};
   // A rollback that has failed serves under the number of its target, but has kept the data of later releases.

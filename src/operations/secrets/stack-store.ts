@@ -1,11 +1,11 @@
 import type { Config } from "../../config/parse.ts";
 import { isFailedRequest, isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { Stack } from "../../engine/stack-file/load-stack.ts";
-import { attempt, list } from "../../plan/util/index.ts";
+import { list } from "../../plan/util/index.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
 import { reachCluster, unreadHosts } from "../stack/reach-cluster.ts";
-import { listReleases, type StackId } from "../records/release-store.ts";
-import { parseRelease, type Release } from "../records/release.ts";
+import { listReleases, readableReleases, type StackId } from "../records/release-store.ts";
+import type { Release } from "../records/release.ts";
 import type { Run } from "../stack/run.ts";
 import { type SecretKey, secretsInSections, storeNamespaces } from "../records/secret-keys.ts";
 import { readStore, type Store } from "../records/store.ts";
@@ -54,7 +54,7 @@ interface ReleasedSecrets {
 
 /** The stored releases that can be read, the latest first. */
 export async function releasedSecrets({ kubectl, id }: StackStore): Promise<ReleasedSecrets[]> {
-  const releases = (await listReleases(kubectl, id)).flatMap((object) => attempt(() => parseRelease(object)) ?? []);
+  const releases = readableReleases(await listReleases(kubectl, id));
   return releases.map((release) => ({ release, secrets: secretsInSections(release.config) }));
 }
 
