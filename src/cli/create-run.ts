@@ -1,6 +1,6 @@
 import { parseValue } from "../config/parse.ts";
-import { backendAddress } from "../engine/stack-file/backend.ts";
-import { findPulumi } from "../engine/stack-file/find-pulumi.ts";
+import { backendAddress } from "../program/project/backend.ts";
+import { findPulumi } from "../program/project/find-pulumi.ts";
 import { Stack, workspace } from "../engine/stack-file/load-stack.ts";
 import { replacedSections, type StackSource } from "../engine/stack-file/read-stack.ts";
 import type { Run } from "../operations/stack/run.ts";

@@ -1,7 +1,7 @@
 import type { Workspace } from "../system/files.ts";
 import type { EngineRecord } from "./inventory/engine-record.ts";
-import { backendAddress, backendHasStack, findLocalState } from "./stack-file/backend.ts";
-import { findPulumi } from "./stack-file/find-pulumi.ts";
+import { backendAddress, backendHasStack, findLocalState } from "../program/project/backend.ts";
+import { findPulumi } from "../program/project/find-pulumi.ts";
 import type { Backend } from "./pulumi-cli/pulumi-project.ts";
 
 export type EngineName = "direct" | "cli";

@@ -5,7 +5,7 @@ import { chooseEngine, describeEngine, type EngineName } from "../../src/engine/
 import { markPulumiStack, readEngineRecord } from "../../src/engine/inventory/engine-record.ts";
 import { inventoryObject } from "../../src/engine/inventory/inventory.ts";
 import { plainHome } from "../../src/engine/inventory/stack-home.ts";
-import { findPulumi } from "../../src/engine/stack-file/find-pulumi.ts";
+import { findPulumi } from "../../src/program/project/find-pulumi.ts";
 import { openPulumi } from "../../src/engine/pulumi-cli/pulumi-cli.ts";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { FakeCluster } from "../support/fake-kubectl.ts";

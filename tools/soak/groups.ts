@@ -1,4 +1,4 @@
-import { findPulumi } from "../../src/engine/stack-file/find-pulumi.ts";
+import { findPulumi } from "../../src/program/project/find-pulumi.ts";
 import type { ToolchainPartName } from "../../src/local/toolchain/index.ts";
 
 /** What runs when a file starts: nothing, stack dev, or only the local registry, for a file that creates its own hosts. */

@@ -2,7 +2,7 @@ import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { readOptions } from "../options/options.ts";
 import { count, list } from "../../plan/util/index.ts";
 import { printLine } from "../../system/output.ts";
-import { programFile } from "../../engine/stack-file/entry-point.ts";
+import { programFile } from "../../program/project/entry-point.ts";
 import { requireOutsideRegistry } from "../../plan/images/index.ts";
 import { createRun } from "../create-run.ts";
 

@@ -22,7 +22,7 @@ import { alertFacts, imageFacts, policyFacts, routeFacts } from "../diff/topics.
 import { readStack, readStackSource } from "../../engine/stack-file/read-stack.ts";
 import { inTemporaryDirectory } from "../../system/files.ts";
 import { printLine, printToStderr } from "../../system/output.ts";
-import { programFile } from "../../engine/stack-file/entry-point.ts";
+import { programFile } from "../../program/project/entry-point.ts";
 import { paintChange } from "../../system/terminal.ts";
 import { createRun } from "../create-run.ts";
 

@@ -5,7 +5,7 @@ import { type Options, readOptions } from "../options/options.ts";
 import { count } from "../../plan/util/index.ts";
 import { printToStderr } from "../../system/output.ts";
 import type { Run } from "../../operations/stack/run.ts";
-import { programFile } from "../../engine/stack-file/entry-point.ts";
+import { programFile } from "../../program/project/entry-point.ts";
 import { createRun } from "../create-run.ts";
 
 /** `npx quorum render`: the stack as manifests, to review or to apply. */

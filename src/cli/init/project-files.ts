@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { stringify } from "yaml";
-import { programFile } from "../../engine/stack-file/entry-point.ts";
+import { programFile } from "../../program/project/entry-point.ts";
 import { newOwner } from "../../engine/stack-file/owner.ts";
 import { labelOf } from "../../import/project/label-names.ts";
 import { attempt } from "../../plan/util/index.ts";

@@ -7,7 +7,7 @@ import { type Config, parseConfig } from "../../config/parse.ts";
 import { newestEdition } from "../../config/schema/editions.ts";
 import { Ssh, SshLoginError } from "../../engine/hosts/ssh.ts";
 import { rememberRoutes, type SshRoute } from "../../engine/hosts/ssh-routes.ts";
-import { readProjectFile } from "../../engine/stack-file/entry-point.ts";
+import { readProjectFile } from "../../program/project/entry-point.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { type ClusterChoice, withCluster } from "../../import/stack/cluster-choice.ts";
 import { parseDomains } from "../../import/stack/domains.ts";

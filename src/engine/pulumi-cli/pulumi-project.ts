@@ -8,8 +8,8 @@ import { withRunner } from "../../config/runner.ts";
 import { parseJson, parseYaml } from "../../plan/util/index.ts";
 import { type Workspace, writePrivate } from "../../system/files.ts";
 import { isProcessAlive } from "../../system/lock.ts";
-import { readProjectFile } from "../stack-file/entry-point.ts";
-import { type Environment, fileBackendUrl } from "../stack-file/backend.ts";
+import { readProjectFile } from "../../program/project/entry-point.ts";
+import { type Environment, fileBackendUrl } from "../../program/project/backend.ts";
 import {
   clusterRecord,
   readCliStack,

@@ -9,7 +9,7 @@ import { type DesiredObject, type KubeObject, secretsOf } from "../runtime/objec
 import { renderObjects } from "./render-program.ts";
 import { ExitError } from "../../system/errors.ts";
 import { type Stack, workspace } from "../stack-file/load-stack.ts";
-import { programFile } from "../stack-file/entry-point.ts";
+import { programFile } from "../../program/project/entry-point.ts";
 import { verboseOnly, isConcise } from "../../system/progress.ts";
 import { secretMask } from "../../system/secret-values.ts";
 import { mapStrings } from "../../plan/util/index.ts";

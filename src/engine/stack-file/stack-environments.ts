@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { basename } from "node:path";
 import { mapStrings, parseJson, parseYaml } from "../../plan/util/index.ts";
-import { backendAddress } from "./backend.ts";
-import { findPulumi } from "./find-pulumi.ts";
+import { backendAddress } from "../../program/project/backend.ts";
+import { findPulumi } from "../../program/project/find-pulumi.ts";
 import type { Workspace } from "../../system/files.ts";
 import { lastLines } from "../../system/process.ts";
 import type { StackOptions, StackSource } from "./read-stack.ts";

@@ -1,4 +1,4 @@
-import { readProjectFile } from "../../engine/stack-file/entry-point.ts";
+import { readProjectFile } from "../../program/project/entry-point.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { kubectl } from "../../local/tool-clusters.ts";
 import { existingPrometheus, type LivePrometheus } from "../../plan/monitoring/existing/index.ts";

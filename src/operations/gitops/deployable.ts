@@ -34,7 +34,7 @@ import { deliverSecret } from "./deliver-secret.ts";
 import { DeliveryImages } from "./delivery-images.ts";
 import { encryptSecret, type Encryption, isEncrypting } from "./encrypt.ts";
 import { placeholderProviders } from "../../engine/session/render-program.ts";
-import { programFile } from "../../engine/stack-file/entry-point.ts";
+import { programFile } from "../../program/project/entry-point.ts";
 import { requireOutsideRegistry } from "../../plan/images/index.ts";
 
 /** An object with its file. */

@@ -26,7 +26,7 @@ import { count } from "../../plan/util/index.ts";
 import { type Deployable, renderDeployable } from "./deployable.ts";
 import { refuseEntries } from "./entries.ts";
 import { firstSyncLines } from "./first-sync.ts";
-import { programFile } from "../../engine/stack-file/entry-point.ts";
+import { programFile } from "../../program/project/entry-point.ts";
 
 /** Options and callbacks of a handover. */
 export interface HandOverSettings {

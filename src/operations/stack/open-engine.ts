@@ -14,7 +14,7 @@ import {
 import { ownKubeconfig } from "../../engine/kubernetes/cluster-access.ts";
 import { isFailedRequest, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { PulumiEngine } from "../../engine/pulumi-cli/pulumi-engine.ts";
-import { programFile } from "../../engine/stack-file/entry-point.ts";
+import { programFile } from "../../program/project/entry-point.ts";
 import type { Session } from "../../engine/session/session.ts";
 import { enforce, evaluatePolicies } from "../../engine/session/enforce-policy.ts";
 import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";

@@ -12,7 +12,7 @@ import type { PushedImage } from "../../../src/engine/images/image.ts";
 import { type DataLoss, lossLines } from "../../../src/engine/inventory/data-loss.ts";
 import { createImportFile, withProgramInputs } from "../../../src/engine/pulumi-cli/import-file.ts";
 import { openPulumi } from "../../../src/engine/pulumi-cli/pulumi-cli.ts";
-import { backendAddress, fileBackendUrl } from "../../../src/engine/stack-file/backend.ts";
+import { backendAddress, fileBackendUrl } from "../../../src/program/project/backend.ts";
 import { preparePulumiProject } from "../../../src/engine/pulumi-cli/pulumi-project.ts";
 import { readPulumiState, withSshKey, withUndoneSteps } from "../../../src/engine/pulumi-cli/pulumi-state.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";

@@ -1,7 +1,7 @@
 import { symlinkSync } from "node:fs";
 import { join, relative } from "node:path";
 import { expect, test } from "vitest";
-import { programFile } from "../../../src/engine/stack-file/entry-point.ts";
+import { programFile } from "../../../src/program/project/entry-point.ts";
 import { evaluatePolicies } from "../../../src/engine/session/enforce-policy.ts";
 import { loadStack } from "../../../src/engine/stack-file/load-stack.ts";
 import { packageRoot } from "../../../src/system/paths.ts";

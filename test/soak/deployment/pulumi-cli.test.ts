@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { findPulumi } from "../../../src/engine/stack-file/find-pulumi.ts";
+import { findPulumi } from "../../../src/program/project/find-pulumi.ts";
 import { runProcess } from "../../../src/system/process.ts";
 import { secretVariable } from "../../../src/engine/stack-file/read-stack.ts";
 import { dockerHost } from "../../../src/local/tools.ts";
