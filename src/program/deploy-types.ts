@@ -2,6 +2,9 @@ import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type { ControlPlaneSummary } from "../../components/control-plane/control-plane.ts";
 import type { Skipped } from "../plan/features/index.ts";
+import type { ProgramConfig } from "./config-type.ts";
+
+export type { ProgramConfig };
 
 /* The types of `quorum/stack`. They must not import those of the stack file's schema, which are too large to publish. */
 
@@ -15,6 +18,13 @@ export interface ProgramValues {
 }
 
 export interface DeployOptions {
+  /**
+   * Sections of the stack file, without `quorum:`, which are merged over the file; null removes a key. Any value can be an output, such
+   * as the address of a server.
+   */
+  readonly config?: ProgramConfig | undefined;
+  /** Resources that must exist before anything is deployed, such as a DNS record or a group of nodes. */
+  readonly dependsOn?: pulumi.ResourceOptions["dependsOn"];
   /** Values that only the program has, such as the address of a managed database, for services of the stack file. */
   readonly services?: Readonly<Record<string, ProgramValues>>;
   /** The same for jobs. */
