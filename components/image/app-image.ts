@@ -4,6 +4,7 @@ import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { builtReference } from "../../src/plan/images/index.ts";
 import { withoutEmptyFields } from "../../src/plan/util/index.ts";
+import { derive } from "../platform/derive.ts";
 import { contentTag, imageVariable, resolveContexts } from "./context-hash.ts";
 
 /** Nodes that load images from the local Docker, without a registry: those of kind, k3d, minikube and Docker Desktop. */
@@ -42,7 +43,7 @@ export interface BuildKitSettings {
 
 export interface AppImageArgs extends BuildKitSettings {
   /** Image's repository, registry included, such as localhost:5000/quorum/app. */
-  readonly repository: string;
+  readonly repository: pulumi.Input<string>;
   /** Tag that is updated by each build. Pods refer to the digest, so the tag is only for readability. */
   readonly tag: string;
   /** Directory of the build context. */
@@ -93,10 +94,11 @@ export class AppImage extends pulumi.ComponentResource {
   }
 
   private provide(name: string, args: AppImageArgs): pulumi.Output<string> {
-    const imageName = `${args.repository}:${args.tag}`;
-    if (args.digest !== undefined) return pulumi.output(`${imageName}@${args.digest}`);
+    const imageName = derive(args.repository, (repository: string) => `${repository}:${args.tag}`);
+    if (args.digest !== undefined) return pulumi.interpolate`${imageName}@${args.digest}`;
     if (args.nodes !== undefined) return this.load(name, args, args.nodes);
-    return this.build(name, imageName, args).repoDigest.apply((repoDigest) => builtReference(imageName, repoDigest));
+    const { repoDigest } = this.build(name, imageName, args);
+    return pulumi.all([imageName, repoDigest]).apply((known) => builtReference(...known));
   }
 
   /** The tag is a hash of the content, as there is no registry to return a digest. */
@@ -135,7 +137,7 @@ export class AppImage extends pulumi.ComponentResource {
       },
       ...(credentials !== undefined && {
         registry: {
-          server: args.repository.split("/")[0] ?? "",
+          server: derive(args.repository, (repository: string) => repository.split("/")[0] ?? ""),
           username: credentials.username,
           password: pulumi.secret(credentials.password),
         },
@@ -183,8 +185,9 @@ async function secretArgsOf({ args = {} }: AppImageArgs): Promise<string[]> {
 
 /** The reference depends only on the content, so that pods do not restart when another machine builds the image. */
 function contentReference(args: AppImageArgs): pulumi.Output<string> {
-  const { repository, context, target, args: given = {} } = args;
-  const reference = pulumi.all([pulumi.output(given), secretArgsOf(args)]).apply(([values, secretArgs]) => {
+  const { context, target, args: given = {} } = args;
+  const known = pulumi.all([pulumi.output(given), secretArgsOf(args), args.repository]);
+  const tag = known.apply(([values, secretArgs, repository]) => {
     const inputs = {
       context: resolve(context),
       dockerfile: resolve(dockerfileOf(args)),
@@ -194,7 +197,7 @@ function contentReference(args: AppImageArgs): pulumi.Output<string> {
       append: args.append,
       rebuildId: args.rebuildId,
     };
-    return `${repository}:${contentTag({ ...inputs, args: values }, secretArgs, repository)}`;
+    return contentTag({ ...inputs, args: values }, secretArgs, repository);
   });
-  return pulumi.unsecret(reference);
+  return pulumi.interpolate`${args.repository}:${pulumi.unsecret(tag)}`;
 }

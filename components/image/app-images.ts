@@ -1,12 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import { mapValues } from "../../src/plan/util/index.ts";
+import { derive } from "../platform/derive.ts";
 import { AppImage, type AppImageArgs, type LocalNodes } from "./app-image.ts";
 
 export interface AppImagesArgs {
   /** Images by name. Plain: it decides which images exist. */
   readonly builds: Readonly<Record<string, Omit<AppImageArgs, "repository" | "tag" | "nodes">>>;
   /** Registry and path of all images, such as localhost:5000/quorum. */
-  readonly repository: string;
+  readonly repository: pulumi.Input<string>;
   /** Tag of all of them. */
   readonly tag: string;
   /** Base image of all builds, passed as build argument BASE; its name and digest are passed as BASE_NAME and BASE_DIGEST, for labels. @default each Dockerfile's own */
@@ -29,7 +30,7 @@ export class AppImages extends pulumi.ComponentResource {
           image,
           {
             ...build,
-            repository: `${repository}/${image}`,
+            repository: derive(repository, (known: string) => `${known}/${image}`),
             tag,
             nodes,
             args: { ...(base !== undefined && baseArgs(build.args?.["BASE"] ?? base)), ...build.args },

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { secret } from "@pulumi/pulumi";
+import { output, secret } from "@pulumi/pulumi";
 import { describe, expect, it } from "vitest";
 import { AppImage, type AppImageArgs } from "../../../components/image/app-image.ts";
 import { AppImages } from "../../../components/image/app-images.ts";
@@ -8,7 +8,7 @@ import { asImage, imageType, unknown } from "../../../src/engine/runtime/registr
 import { record } from "../../support/recorder.ts";
 import { packageRoot } from "../../../src/system/paths.ts";
 
-const args: AppImageArgs = { repository: "localhost:5000/quorum/app", tag: "dev", context: "app" };
+const args = { repository: "localhost:5000/quorum/app", tag: "dev", context: "app" } satisfies AppImageArgs;
 const digest = `sha256:${"b".repeat(64)}`;
 const make = (more: Partial<AppImageArgs> = {}, preview = false) =>
   record(() => ({ reference: new AppImage("app", { ...args, ...more }).reference }), { preview });
@@ -36,6 +36,22 @@ describe("AppImage", () => {
 
   it("is referenced by tag and digest", async () => {
     expect((await make()).outputs["reference"]).toBe(`localhost:5000/quorum/app:dev@sha256:${"a".repeat(64)}`);
+  });
+
+  it.each<[string, Partial<AppImageArgs>]>([
+    ["is pushed", { credentials: { username: "ci", password: secret("password") } }],
+    ["is loaded", { nodes: { load: undefined, ids: [] } }],
+    ["has a digest", { digest }],
+  ])("takes an output as the repository of an image that %s, and keeps a secret one secret", async (_, more) => {
+    const plain = await make(more);
+    expect(await make({ ...more, repository: output(args.repository) })).toEqual(plain);
+    expect((await make({ ...more, repository: secret(args.repository) })).secretOutputs).toEqual(["reference"]);
+  });
+
+  it("takes an output as the repository of several images", async () => {
+    const images = { repository: output("localhost:5000/shop"), tag: "dev", builds: { app: { context: "app" } } };
+    const recording = await record(() => void new AppImages("images", images));
+    expect(recording.get("app-image").inputs["imageName"]).toBe("localhost:5000/shop/app:dev");
   });
 
   it("is unknown in a preview, which builds nothing", async () => {
