@@ -5,6 +5,7 @@ import grpc from "@grpc/grpc-js";
 import languageHost from "@pulumi/pulumi/automation/server.js";
 import services from "@pulumi/pulumi/proto/language_grpc_pb.js";
 import messages from "@pulumi/pulumi/proto/language_pb.js";
+import { wordsOf } from "../../../../src/import/compose/words.ts";
 
 /*
  * Stands in for Pulumi's language host for Node, as a plugin of the CLI. Like the real one, it starts the project's own SDK in the `node` of
@@ -26,9 +27,17 @@ const { LanguageServer } = languageHost as unknown as {
 /** The SDK's exit code if it has reported the error itself. */
 const reported = 32;
 
+/** `runtime.options` of Pulumi.yaml. */
+interface RuntimeOptions {
+  readonly typescript?: boolean;
+  readonly tsconfig?: string;
+  readonly nodeargs?: string;
+}
+
 const run: grpc.handleUnaryCall<messages.RunRequest, messages.RunResponse> = ({ request }, respond) => {
   const info = request.getInfo();
   const directory = info?.getProgramDirectory() ?? ".";
+  const { typescript = true, tsconfig = "", nodeargs }: RuntimeOptions = info?.getOptions()?.toJavaScript() ?? {};
   const flags = {
     monitor: request.getMonitorAddress(),
     engine: process.argv.at(-1),
@@ -42,6 +51,7 @@ const run: grpc.handleUnaryCall<messages.RunRequest, messages.RunResponse> = ({ 
   };
   const sdk = createRequire(join(directory, "index.js")).resolve("@pulumi/pulumi/cmd/run");
   const args = [
+    ...(wordsOf(nodeargs) ?? []),
     sdk,
     ...Object.entries(flags).map(([name, value]) => `--${name}=${value}`),
     info?.getEntryPoint() ?? ".",
@@ -50,6 +60,8 @@ const run: grpc.handleUnaryCall<messages.RunRequest, messages.RunResponse> = ({ 
     ...process.env,
     PULUMI_CONFIG: JSON.stringify(Object.fromEntries(request.getConfigMap().toArray())),
     PULUMI_CONFIG_SECRET_KEYS: JSON.stringify(request.getConfigsecretkeysList()),
+    ...(typescript && { PULUMI_NODEJS_TYPESCRIPT: "true" }),
+    ...(tsconfig !== "" && { PULUMI_NODEJS_TSCONFIG_PATH: tsconfig }),
   };
   program = spawn("node", args, { cwd: directory, env, stdio: ["ignore", "pipe", "pipe"] });
   program.stdout?.pipe(process.stdout);
