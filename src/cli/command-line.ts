@@ -5,7 +5,7 @@ import { describeFailure, exitCodeOf } from "../system/errors.ts";
 import { commandLineOf, fullOverview, helpOf, overview } from "./options/help.ts";
 import { positionalsOf, usagesOf } from "./options/usages.ts";
 import { refuseConsumedByNpm } from "./options/consumed-by-npm.ts";
-import { packageRoot } from "../system/paths.ts";
+import { packageRoot, workspace } from "../system/paths.ts";
 import { paint } from "../system/terminal.ts";
 import { interrupt } from "../system/process.ts";
 import { enterProject } from "../system/user-path.ts";
@@ -83,6 +83,14 @@ function listenForSignals(): void {
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, listener);
 }
 
+/** Whether an error is about a missing value, while those that the user's program may have are unknown. */
+async function mayBeInProgram(error: unknown): Promise<boolean> {
+  const { InputError } = await import("../plan/util/index.ts");
+  if (!(error instanceof InputError) || !error.problems.some(({ value }) => value === null)) return false;
+  if ((await import("../config/stack-lines.ts")).hasProgramKeys()) return false;
+  return (await import("../program/project/entry-point.ts")).hasOwnCode(workspace);
+}
+
 /** Node's exit code for an unsettled top-level await. */
 const unsettledAwait = 13;
 
@@ -105,6 +113,10 @@ export async function runCommandLine(commands: Commands): Promise<void> {
     process.stderr.write(
       `${paint(["bold", "red"], "quorum:", process.stderr)} ${describeFailure(addLineNumbers(error), process.env["QUORUM_DEBUG"] === "1")}\n`,
     );
+    if (await mayBeInProgram(error))
+      process.stderr.write(
+        "if your program passes a missing value to deploy(), this command needs pulumi login, and a stack that is deployed\n",
+      );
     process.exitCode = exitCodeOf(error);
   }
 }

@@ -23,13 +23,13 @@ export function createRun(
   announce: Log = printToStderr,
   files?: StackSource,
 ): Run<Options> {
-  const { configFile, context, registry, stackOrigin } = options;
+  const { configFile, context, registry, stackOrigin, fullStack } = options;
   if (registry !== undefined && context === undefined)
     throw new Error(
       "--registry is for another cluster than the stack's; add --context NAME, or set quorum:images.registry",
     );
   if (stackOrigin === "default" && configFile === undefined) refuseAmbiguous(options.stack, workspace.root);
-  const stack = new Stack({ stack: options.stack, configFile, context, registry, source: files });
+  const stack = new Stack({ stack: options.stack, fullStack, configFile, context, registry, source: files });
   const maySelect = stackOrigin === "default" && options.hasEngine === true && options.engine !== "direct";
   const pulumi = maySelect ? findPulumi() : undefined;
   if (pulumi !== undefined && backendAddress(workspace) !== undefined)

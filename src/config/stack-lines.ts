@@ -1,5 +1,5 @@
 import { type Document, isAlias, isMap, isScalar, isSeq, type Pair } from "yaml";
-import { InputError, type Problem, withUnixLines } from "../plan/util/index.ts";
+import { InputError, parseYamlDocument, type Problem, withUnixLines } from "../plan/util/index.ts";
 
 export interface ParsedFile {
   /** For messages. */
@@ -17,8 +17,21 @@ export function rememberStackFiles(files: readonly ParsedFile[], stack = ""): vo
   [last, stackName] = [files, stack];
 }
 
+/** The `config` of `deploy()`, as if it were the last of those files. */
+let program: ParsedFile | undefined;
+
+/** @param sections undefined if the stack's program passes none */
+export function rememberProgramKeys(sections: object | undefined): void {
+  const text = JSON.stringify({ config: sections });
+  program = sections && { name: "the program's deploy({ config })", text, document: parseYamlDocument(text, "config") };
+}
+
+export const hasProgramKeys = (): boolean => program !== undefined;
+
+const lastWithProgram = (): readonly ParsedFile[] => (program === undefined ? last : [...last, program]);
+
 /** Adds the lines of the stack's files to the problems of an error; other errors are returned unchanged. */
-export function addLineNumbers(error: unknown, files = last): unknown {
+export function addLineNumbers(error: unknown, files = lastWithProgram()): unknown {
   if (!(error instanceof InputError)) return error;
   const problems = error.problems.map((problem) => {
     const place = problem.place ?? bestMatch(problem, files)?.place;
@@ -45,7 +58,7 @@ interface Match {
 
 /** `file:line` of the value that is in effect for a key; undefined if no file has it. */
 export function sourceOfKey(key: string): string | undefined {
-  const match = bestMatch({ key }, last);
+  const match = bestMatch({ key }, lastWithProgram());
   return match?.missing === 0 ? match.place : undefined;
 }
 
@@ -69,6 +82,7 @@ function bestMatch(
   });
   const [best] = matches.sort((a, b) => a.missing - b.missing);
   if (best === undefined) return undefined;
+  if (best.file === program) return { place: program.name, missing: best.missing };
   const line = withUnixLines(best.file.text).slice(0, best.offset).split("\n").length;
   return { place: `${best.file.name}:${line}`, missing: best.missing };
 }

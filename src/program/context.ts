@@ -14,7 +14,6 @@ import { formatProblem, mapValues, problemAt, refuse, withoutKeys } from "../pla
 import { isOffline } from "../config/offline.ts";
 import { projectRoot, stateDir } from "../system/paths.ts";
 import { buildArgs } from "./build-args.ts";
-import { createProvider } from "./cluster/cluster-provider.ts";
 import { isShippedPage, pageContext, preparePage, reservePageContext } from "./dashboards-page.ts";
 import { stateInContext } from "./state-in-context.ts";
 import { currentRebuilds } from "../config/rebuilds.ts";
@@ -49,12 +48,17 @@ export interface StackImages {
 }
 
 /**
- * Creates the provider and the images, and the context for everything that runs on the cluster.
+ * Creates the images, and the context for everything that runs on the cluster.
  *
  * @param nodes nodes that load the stack's images from the local Docker; without them the images are pushed
  */
-export function openStack(config: StackConfig, stack: string, cluster: ControlPlane, nodes?: LocalNodes): StackContext {
-  const provider = createProvider(cluster);
+export function openStack(
+  config: StackConfig,
+  stack: string,
+  cluster: ControlPlane,
+  provider: k8s.Provider,
+  nodes?: LocalNodes,
+): StackContext {
   return {
     stack,
     config,

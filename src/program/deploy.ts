@@ -19,7 +19,7 @@ import { createServiceExporters } from "./monitoring/exporters.ts";
 import { createMonitoring } from "./monitoring/monitoring.ts";
 import { CreatedServices, stackOutputs } from "./outputs.ts";
 import { ObjectPatches } from "./patches.ts";
-import { preparePlainPulumi } from "./plain-pulumi.ts";
+import { preparePlainPulumi, selectLocalCluster } from "./plain-pulumi.ts";
 import { createIngressController, createPlatform, createRegistry, createUi, type Platform } from "./platform.ts";
 import { warnAboutOlderMigrations } from "./preflight/older-migrations.ts";
 import { keepPodsWithData } from "./preflight/pods-with-data.ts";
@@ -33,6 +33,10 @@ import { objectTransformations } from "./transformations.ts";
 import { logWarnings } from "./warnings.ts";
 import { markUserComponents } from "./user-components.ts";
 import { annotateForRun } from "./run-annotations.ts";
+import { reportProgram } from "./arguments/report.ts";
+import { awaitDependencies, declareRecord, mergeConfig } from "./arguments/program-config.ts";
+import { createProvider } from "./cluster/cluster-provider.ts";
+import { kubeconfigKey } from "../config/program-record.ts";
 
 /** These read the cluster, and can stop the program before any object changes. */
 const preflightChecks = [
@@ -61,9 +65,17 @@ export async function deploy(options: DeployOptions = {}): Promise<StackOutputs>
 }
 
 async function declareStack(options: DeployOptions, supervisor: Supervisor | undefined): Promise<StackOutputs> {
-  const { extend, ...values } = options;
+  const { extend, config: _config, dependsOn: _dependsOn, ...values } = options;
   const stack = pulumi.getStack();
-  const localNodes = await preparePlainPulumi(stack);
+  preparePlainPulumi(stack);
+  if (isPulumiEngine() && pulumi.runtime.isDryRun()) await reportProgram(options);
+  const { record, unplanned } = await mergeConfig(options);
+  if (unplanned !== undefined) {
+    await supervisor?.abort();
+    return unplanned;
+  }
+  const dependsOn = await awaitDependencies(options);
+  const localNodes = await selectLocalCluster(stack);
   const config = await withManifestSources(await loadWithRecord(stack));
   logWarnings(config);
   await prepareBuildContexts(config);
@@ -73,9 +85,12 @@ async function declareStack(options: DeployOptions, supervisor: Supervisor | und
   const secrets = untrackedSecrets();
   // Host steps and images are declared next, before the transformations of objects are known.
   pulumi.runtime.registerStackTransformation(markSecrets(secrets, (type) => !type.startsWith("kubernetes:")));
-  const cluster = new ControlPlane("control-plane", config.controlPlane);
-  const annotations = await supervisor?.check(cluster.access, options);
-  const context = await withDetectedCluster(openStack(config, stack, cluster, localNodes));
+  const cluster = new ControlPlane("control-plane", config.controlPlane, { dependsOn });
+  const annotations = await supervisor?.check(cluster.access, options, record);
+  // Values that the checks refuse must not become those of a rollback.
+  if (record !== undefined && isPulumiEngine()) declareRecord(record);
+  const provider = createProvider(cluster, dependsOn, record?.secrets[kubeconfigKey]);
+  const context = await withDetectedCluster(openStack(config, stack, cluster, provider, localNodes));
   await Promise.all(preflightChecks.map((check) => check(context)));
 
   const services = new CreatedServices();

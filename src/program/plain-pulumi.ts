@@ -23,17 +23,18 @@ import { projectRoot } from "../system/paths.ts";
 
 type Sections = Readonly<Record<string, unknown>>;
 
+const isPrepared = (values: Readonly<Record<string, string>>): boolean =>
+  runnerOf(values) === "direct" || isOffline(values);
+
 /**
- * Does the preparation of quorum's commands for Pulumi's own `up` and `preview`: rejects values that Pulumi misreads in the stack file, and
- * selects the cluster that the stack is deployed to from this machine.
+ * Reads the stack's files for Pulumi's own `up` and `preview` as quorum's commands do, and rejects values that Pulumi misreads.
  *
  * @param directory directory of the stack file
- * @returns the nodes that load the stack's images from the local Docker; undefined if images are pushed to a registry
  * @throws InputError with each mistake in the stack file
  */
-export async function preparePlainPulumi(stack: string, directory = projectRoot): Promise<LocalNodes | undefined> {
+export function preparePlainPulumi(stack: string, directory = projectRoot): void {
+  if (isPrepared(pulumi.runtime.allConfig())) return;
   const runner = runnerOf(pulumi.runtime.allConfig());
-  if (runner === "direct" || isOffline(pulumi.runtime.allConfig())) return undefined;
   // Pulumi passes only an owner that is in Pulumi.yaml or the stack file.
   const owner = isPulumiEngine() ? cloneOwner(directory) : undefined;
   if (owner !== undefined) overwriteConfig({ [ownerKey]: owner, ...pulumi.runtime.allConfig() });
@@ -41,7 +42,16 @@ export async function preparePlainPulumi(stack: string, directory = projectRoot)
     const file = join(directory, `Pulumi.${stack}.yaml`);
     mergeBases(file, stack, checkStackFile(file, pulumi.runtime.allConfig()));
   }
+}
+
+/**
+ * Selects the cluster that Pulumi deploys the stack to from this machine.
+ *
+ * @returns the nodes that load the stack's images from the local Docker; undefined if images are pushed to a registry
+ */
+export async function selectLocalCluster(stack: string): Promise<LocalNodes | undefined> {
   const values = pulumi.runtime.allConfig();
+  if (isPrepared(values)) return undefined;
   const typed = mapValues(values, (value) => parseValue(value));
   const found = await findCluster(stack, typed);
   if (found === undefined) return undefined;

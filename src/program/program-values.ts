@@ -30,13 +30,16 @@ export function checkProgramValues(config: StackConfig, values: Values): void {
       ];
     }),
   );
-  refuse("the arguments of deploy()", [...otherKeys("", values, ["services", "jobs", "extend"]), ...problems]);
+  refuse("the arguments of deploy()", [
+    ...otherKeys("", values, ["config", "dependsOn", "services", "jobs", "extend"]),
+    ...problems,
+  ]);
 }
 
 function otherKeys(prefix: string, given: unknown, allowed: readonly string[]): Problem[] {
-  const fix = `use ${list(allowed, "or")}, and set everything else in the stack file`;
+  const fix = `use ${list(allowed, "or")}, and set everything else in config or in the stack file`;
   return Object.keys(withoutKeys(mapOf(given), ...allowed)).map((key) =>
-    problemAt(`${prefix}${key}`, { rule: "cannot be set by the program", fix }),
+    problemAt(`${prefix}${key}`, { rule: "is not an argument of deploy()", fix }),
   );
 }
 

@@ -6,7 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ClusterAccess } from "../../components/control-plane/control-plane.ts";
 import { checkedVariable, runnerOf } from "../config/runner.ts";
 import type { Metadata } from "../plan/cluster/index.ts";
-import { isMapping, mapValues, parseJson } from "../plan/util/index.ts";
+import { parseJson } from "../plan/util/index.ts";
 import { packageRoot, projectRoot } from "../system/paths.ts";
 import type { StackContext } from "./context.ts";
 import type { DeployOptions } from "./deploy-types.ts";
@@ -14,6 +14,9 @@ import { knownCluster, knownValue } from "./known-value.ts";
 import { secretKeys } from "./load-config.ts";
 import type { RunAnnotations } from "./run-annotations.ts";
 import { type Rebuilds, setRebuilds } from "../config/rebuilds.ts";
+import { outlineOf } from "./arguments/outline.ts";
+import { argumentsVariable, type ProgramOutline } from "../config/program-report.ts";
+import type { ProgramRecord } from "../config/program-record.ts";
 
 /** Pulumi's language host kills a program 5 s after it has interrupted it. */
 const lingerMilliseconds = 4000;
@@ -23,7 +26,7 @@ export const isPulumiEngine = (): boolean =>
   runnerOf(pulumi.runtime.allConfig()) !== "direct" && pulumi.runtime.getEngine() !== undefined;
 
 /** The first line that the supervisor reads. */
-export interface SupervisorRequest {
+export interface SupervisorRequest extends ProgramOutline {
   /** `checks`: a command of quorum does everything else around this run. */
   readonly mode: "preview" | "checks" | "up";
   /** With decrypted secrets, so that the supervisor needs no passphrase. */
@@ -35,10 +38,8 @@ export interface SupervisorRequest {
   };
   /** The content of the kubeconfig of the stack's own hosts; undefined in a preview of new ones. */
   readonly kubeconfig: string | undefined;
-  /** The variables that the program passes to `deploy()`, with null for each output. */
-  readonly variables: object;
-  /** Whether the program creates further objects in `extend`. */
-  readonly isPartial: boolean;
+  /** The `config` of `deploy()`, which the values already have. */
+  readonly record: ProgramRecord | undefined;
 }
 
 /** A later line that the supervisor reads. If its input ends before `declared` or `failed`, Pulumi's engine has failed or was cancelled. */
@@ -85,7 +86,7 @@ export class Supervisor {
   static start(): Supervisor | undefined {
     const checked = process.env[checkedVariable];
     const isPreview = pulumi.runtime.isDryRun();
-    if (!isPulumiEngine()) return undefined;
+    if (!isPulumiEngine() || process.env[argumentsVariable] !== undefined) return undefined;
     if (checked === undefined) return new Supervisor(isPreview ? "preview" : "up");
     return checked === "policy" ? new Supervisor("checks") : undefined;
   }
@@ -142,14 +143,14 @@ export class Supervisor {
   }
 
   /** @throws RunError with what `npx quorum up` would refuse */
-  async check(access: ClusterAccess, { extend, ...variables }: DeployOptions): Promise<RunAnnotations> {
+  async check(access: ClusterAccess, options: DeployOptions, record?: ProgramRecord): Promise<RunAnnotations> {
     const values = pulumi.runtime.allConfig();
     const request: SupervisorRequest = {
       mode: this.#mode,
       config: { project: pulumi.getProject(), stack: pulumi.getStack(), values, secretKeys: secretKeys() },
       kubeconfig: access.context === undefined ? (await knownCluster(access))?.kubeconfig : undefined,
-      variables: withoutOutputs(variables) as object,
-      isPartial: extend !== undefined,
+      record,
+      ...outlineOf(options),
     };
     this.#send(request);
     const annotations = await new Promise<RunAnnotations>((resolve, reject) => {
@@ -240,9 +241,4 @@ export class Supervisor {
     const { stdin, stdout, stderr } = this.#child;
     for (const handle of [this.#child, ...([stdin, stdout, stderr] as Socket[])]) handle[isNeeded ? "ref" : "unref"]();
   }
-}
-
-function withoutOutputs(value: unknown): unknown {
-  if (pulumi.Output.isInstance(value) || value instanceof Promise) return null;
-  return isMapping(value) ? mapValues(value, withoutOutputs) : value;
 }

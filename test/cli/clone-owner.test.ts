@@ -35,7 +35,7 @@ const { runtime } = await import("@pulumi/pulumi");
 const { preparePlainPulumi } = await import("./src/program/plain-pulumi.ts");
 for (const config of [{}, { "quorum:owner": "team-2" }]) {
   runtime.setAllConfig(config);
-  await preparePlainPulumi("dev");
+  preparePlainPulumi("dev");
   console.log(runtime.allConfig()["quorum:owner"]);
 }`;
 

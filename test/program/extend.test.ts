@@ -64,7 +64,7 @@ describe("values of the program", () => {
   test("are rejected for an unknown service, and for a key that decides which objects exist", async () => {
     const options = { services: { wep: { env: {} }, web: { replicas: 3 } } } as DeployOptions;
     await expect(withValues(options)).rejects.toThrow(
-      /services\.wep is not in quorum:services; did you mean web\?.*services\.web\.replicas cannot be set by the program/s,
+      /services\.wep is not in quorum:services; did you mean web\?.*services\.web\.replicas is not an argument of deploy\(\)/s,
     );
   });
 });

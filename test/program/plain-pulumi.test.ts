@@ -2,7 +2,7 @@ import { runtime } from "@pulumi/pulumi";
 import { beforeEach, expect, test, vi } from "vitest";
 import { encryptedOf } from "../../src/config/encrypted.ts";
 import { registryRuns } from "../../src/local/cluster-project.ts";
-import { preparePlainPulumi } from "../../src/program/plain-pulumi.ts";
+import { preparePlainPulumi, selectLocalCluster } from "../../src/program/plain-pulumi.ts";
 import { failureOf } from "../support/failure.ts";
 import { fakeProgram } from "../support/fake-program.ts";
 import { temporaryWorkspace } from "../support/temporary-files.ts";
@@ -38,7 +38,8 @@ async function prepare({ file = "config: {}\n", values, others, project = "quoru
       Object.entries(values).map(([key, value]) => [key, typeof value === "string" ? value : JSON.stringify(value)]),
     ),
   );
-  const nodes = await preparePlainPulumi("laptop", root);
+  preparePlainPulumi("laptop", root);
+  const nodes = await selectLocalCluster("laptop");
   return { nodes, values: runtime.allConfig() };
 }
 

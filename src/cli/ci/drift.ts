@@ -38,7 +38,7 @@ export async function drift(argv: string[]): Promise<number> {
 async function previewDeployed(stack: string, options: Options): Promise<number> {
   const name = stackNameOf(stack);
   const { engine } = options;
-  const run = { options, stack: new Stack({ stack: name }), log: printToStderr };
+  const run = { options, stack: new Stack({ stack: name, fullStack: stack }), log: printToStderr };
   const opened = (await reachCluster(run, { mustKnow: true })) ? await openStackCluster(run.stack) : undefined;
   const releases =
     opened === undefined ? [] : await readReleases(opened.kubectl, { stack: name, owner: opened.config.owner });

@@ -19,6 +19,7 @@ import { fillLocalRegistry } from "../../operations/deploy/steps.ts";
 import { upgrade } from "../../operations/control-plane/upgrade.ts";
 import { showProgress } from "../progress/show-progress.ts";
 import { createRun } from "../create-run.ts";
+import { withCheckoutHosts } from "../../operations/deploy/checkout-config.ts";
 
 const operations = {
   endpoint: changeEndpoint,
@@ -35,7 +36,7 @@ export async function controlPlane(argv: string[]): Promise<number> {
   const { subcommand, words, options } = readWords("control-plane", argv);
   using _progress = showProgress(options);
   const operation = operations[subcommand as keyof typeof operations];
-  const context = operationContext(createRun(options, printLine, printLine));
+  const context = operationContext(await withCheckoutHosts(createRun(options, printLine, printLine)));
   const { settings, stack } = context;
   if (!options.show) await refuseOtherStacks(settings.controlPlane, { name: stack.name, owner: stack.config().owner });
   await operation(context, words);

@@ -9,6 +9,7 @@ import { shareReads } from "../../system/read-proxy.ts";
 import { createRun } from "../create-run.ts";
 import { appOf } from "../../operations/deploy/resolve-app.ts";
 import { previewStack } from "../../operations/deploy/deploy-stack.ts";
+import { withCheckoutConfig } from "../../operations/deploy/checkout-config.ts";
 
 /** `npx quorum preview`: shows what `up` would change. With --json, standard output contains only one JSON document. */
 export async function preview(argv: string[]): Promise<number> {
@@ -18,9 +19,9 @@ export async function preview(argv: string[]): Promise<number> {
   const log = options.json ? printToStderr : printLine;
   using _progress = showProgress(options);
   using _reads = shareReads();
-  const run = await previewStack(createRun(options, log, log), { caller: "command", app: appOf(options) });
-  await printChanges(run, options);
-  return 0;
+  return await withCheckoutConfig(createRun(options, log, log), "preview", async (run) =>
+    printChanges(await previewStack(run, { caller: "command", app: appOf(options) }), options),
+  );
 }
 
 async function printChanges(run: Run, options: Options): Promise<void> {

@@ -21,6 +21,7 @@ import { signInHint, stackFlags } from "../../operations/stack/sign-in-hint.ts";
 import { hasLocalHosts, openEngineForUp } from "../../operations/deploy/steps.ts";
 import { createRun } from "../create-run.ts";
 import type { Deployment, DeployRun } from "../../operations/deploy/deployment.ts";
+import { withCheckoutConfig } from "../../operations/deploy/checkout-config.ts";
 
 /**
  * `npx quorum start`: starts the local cluster with stack dev, or with --context deploys the stack to your own cluster. Waits until it is ready.
@@ -30,7 +31,11 @@ export async function start(argv: string[]): Promise<number> {
   allowCompiling();
   const options = readOptions("start", argv);
   using _progress = showProgress(options);
-  let run = createRun(options, printLine, printLine);
+  return await withCheckoutConfig(createRun(options, printLine, printLine), "up", startStack);
+}
+
+async function startStack(run: Run<Options>): Promise<void> {
+  const { options } = run;
   // Tags are only pinned by the deployment.
   const isLocal = () => hasLocalHosts({ ...run, stack: run.stack.with({ allowsTags: true }) });
   if (isLocal()) run = await chooseCluster(run);
@@ -39,7 +44,6 @@ export async function start(argv: string[]): Promise<number> {
       ? await startLocalCluster(run, options)
       : await deployStack(run, { caller: "start", app: { from: "checkout" } }),
   );
-  return 0;
 }
 
 /** How to sign in to the components, and where the overview is: on kind and minikube, Services get no address. */

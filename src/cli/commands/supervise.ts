@@ -1,7 +1,5 @@
 import { createInterface } from "node:readline";
-import * as pulumi from "@pulumi/pulumi";
 import { refusals } from "../../../policy/check-policy.ts";
-import { asPartial } from "../../config/runner.ts";
 import { defaultsOf } from "../../config/schema/editions.ts";
 import { kubeconfigPath, stackAccess } from "../../engine/kubernetes/cluster-access.ts";
 import { checkProgram, type RunningProgram, superviseProgram } from "../../engine/pulumi-cli/running-program.ts";
@@ -9,9 +7,7 @@ import { enforce, evaluatePolicies } from "../../engine/session/enforce-policy.t
 import type { Session } from "../../engine/session/session.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { RunningStack } from "../../engine/stack-file/running-stack.ts";
-import { isMapping, mapValues, parseJson } from "../../plan/util/index.ts";
-import type { DeployOptions } from "../../program/deploy-types.ts";
-import { deploy } from "../../program/deploy.ts";
+import { parseJson } from "../../plan/util/index.ts";
 import type { ProgramMessage, SupervisorMessage, SupervisorRequest } from "../../program/supervisor.ts";
 import { describeFailure, exitCodeOf, Interrupted } from "../../system/errors.ts";
 import { displayTasks } from "../../system/progress.ts";
@@ -25,6 +21,7 @@ import { offNodesOf } from "../../operations/deploy/unchanged-hosts.ts";
 import { interrupt } from "../../system/process.ts";
 import type { Deployment } from "../../operations/deploy/deployment.ts";
 import { currentRebuilds } from "../../config/rebuilds.ts";
+import { deployOutline } from "../../program/deploy-outline.ts";
 
 const send = (message: SupervisorMessage): void => void process.stdout.write(`${JSON.stringify(message)}\n`);
 const nothing = (): undefined => undefined;
@@ -40,8 +37,8 @@ export async function superviseCommand(argv: string[]): Promise<number> {
   try {
     const request = (await channel.messages.next()).value as SupervisorRequest | undefined;
     if (request === undefined) return 0;
-    const stack = new RunningStack(request.config);
-    const program = () => deploy(withUnknowns(request.variables) as DeployOptions);
+    const stack = new RunningStack(request.config, request.record);
+    const program = () => deployOutline(request);
     const run: Run = { options: { ...options, stack: stack.name }, stack, program, log: (log) => send({ log }) };
     await superviseRun(run, request, channel);
     return 0;
@@ -102,9 +99,13 @@ async function superviseRun(run: Run, request: SupervisorRequest, { proceed, mes
     ...(await openSession(run)),
     // Pulumi itself fails at a changed step of a host that is off.
     offNodes: config.controlPlane.mode === "kubeadm" ? offNodesOf(config.controlPlane, run.log) : undefined,
-    config: isPartial ? asPartial(request.config) : request.config,
+    config: request.config,
     enforcePolicy: mode === "checks" ? nothing : (objects, log) => enforceUnderPulumi(run, objects, log),
   };
+  if (mode !== "checks" && config.owner === undefined)
+    run.log(
+      "warning: without quorum:owner, no release is recorded for history and rollback; run npx quorum up once, and commit Pulumi.yaml",
+    );
   const deployment: Deployment = { caller: "pulumi", app: { from: "checkout" } };
   if (mode === "preview") await previewStack(run, deployment);
   if (mode !== "up") return checkProgram(session, program);
@@ -130,9 +131,4 @@ function enforceUnderPulumi(
   log(
     `warning: stack ${stack.name} violates the policy; npx quorum up refuses that, and from quorum:edition 4 on, pulumi up does too`,
   );
-}
-
-function withUnknowns(value: unknown): unknown {
-  if (value === null) return pulumi.output(pulumi.unknown);
-  return isMapping(value) ? mapValues(value, withUnknowns) : value;
 }

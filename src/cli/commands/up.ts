@@ -5,16 +5,15 @@ import { reserveStdout } from "../../system/terminal.ts";
 import { printJson, printLine } from "../../system/output.ts";
 import { createRun } from "../create-run.ts";
 import { appOf } from "../../operations/deploy/resolve-app.ts";
+import { withCheckoutConfig } from "../../operations/deploy/checkout-config.ts";
 
 /** `npx quorum up`: deploys a stack, and prints its outputs. */
 export async function up(argv: string[]): Promise<number> {
   const options = readOptions("up", argv);
   using _stdout = options.json ? reserveStdout() : undefined;
   using _progress = showProgress(options);
-  const { engine, outputs, summary } = await deployStack(createRun(options, printLine, printLine), {
-    caller: "command",
-    app: appOf(options),
+  return await withCheckoutConfig(createRun(options, printLine, printLine), "up", async (run) => {
+    const { engine, outputs, summary } = await deployStack(run, { caller: "command", app: appOf(options) });
+    if (options.json) printJson({ stack: options.stack, engine: engine?.engine, summary, outputs });
   });
-  if (options.json) printJson({ stack: options.stack, engine: engine?.engine, summary, outputs });
-  return 0;
 }

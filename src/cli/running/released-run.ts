@@ -27,8 +27,8 @@ export async function createReleasedRun(options: Options, log: Log, announce?: L
   return source === undefined ? run : { ...run, stack: run.stack.with({ rewrite: (sections) => sections }) };
 }
 
-const isValid = ({ stack, configFile, context, registry }: Options, source?: StackSource): boolean =>
-  attempt(() => new Stack({ stack, configFile, context, registry, source }).config()) !== undefined;
+const isValid = ({ stack, fullStack, configFile, context, registry }: Options, source?: StackSource): boolean =>
+  attempt(() => new Stack({ stack, fullStack, configFile, context, registry, source }).config()) !== undefined;
 
 async function releasedSource(options: Options): Promise<StackSource | undefined> {
   const checked = new CheckedStack(options, () => undefined);

@@ -20,6 +20,7 @@ import { thisMachine, unsupportedReasons } from "../../system/machine-facts.ts";
 import { workspace } from "../../system/paths.ts";
 import { reachDirectly } from "../../system/proxy.ts";
 import type { Options } from "../options/options.ts";
+import { deployedRecord, withProgram } from "../../engine/stack-file/with-program.ts";
 
 /** A stack's files without the sections that are not valid YAML. No schema has checked the others. */
 export interface UncheckedFiles extends StackSource {
@@ -52,7 +53,8 @@ export function readUncheckedFiles(options: Options): UncheckedFiles | undefined
     const values = composeSections(bases, withPrefixes(config), options.stack);
     const ownFile = stackFile(workspace, { stack: options.stack });
     if (isEphemeral(values) && existsSync(ownFile) && basename(ownFile) !== name) return undefined;
-    return { project, file, text, values, bases, hasProblems, hasEnvironment };
+    const files = { project, file, text, values, bases, hasProblems, hasEnvironment };
+    return withProgram(workspace, files, options.stack, deployedRecord(workspace, options));
   });
 }
 

@@ -18,13 +18,20 @@ import type { KubectlTarget } from "../kubernetes/kubectl.ts";
 import { deleteFailed } from "../planner/failed-jobs.ts";
 import { describe, pulumiId } from "../runtime/objects.ts";
 import type { Registration } from "../runtime/registration.ts";
-import { evaluate, openCluster, reportHiddenSecrets } from "../session/session.ts";
+import { evaluate, openCluster, reportHiddenSecrets, type Session } from "../session/session.ts";
 import type { Target } from "../targets.ts";
 import { type CheckedStack, checkStack } from "./check-stack.ts";
 import { openHostSteps } from "./host-steps.ts";
 import { type ImportFile, createImportFile, withProgramInputs } from "./import-file.ts";
 import { refuseProtectedRemovals } from "./protected-resources.ts";
-import { expectSuccess, failureOf, type OnStack, openCliStack, type PulumiSettings } from "./pulumi-stack.ts";
+import {
+  expectSuccess,
+  failureOf,
+  type OnStack,
+  openCliStack,
+  type PulumiSettings,
+  sessionWithSecrets,
+} from "./pulumi-stack.ts";
 import {
   type BuiltImage,
   parseState,
@@ -48,6 +55,8 @@ import { annotationsFor } from "./annotate-run.ts";
 import { withRecreated } from "./recreated-objects.ts";
 import { userResources } from "../runtime/user-resources.ts";
 import { spareClaims, sparedClaims } from "./spare-claims.ts";
+import { askResources } from "./ask-program.ts";
+import { type PreviewedSteps, previewSteps } from "./preview-steps.ts";
 
 /** The Pulumi CLI on a stack that exists. */
 export interface Pulumi {
@@ -72,8 +81,9 @@ const adopt = { PULUMI_K8S_UPSERT_EXISTING_OBJECTS: "true" };
 
 /** Selects or creates the stack, and configures it. */
 export async function openPulumi(options: PulumiSettings): Promise<Pulumi> {
-  const { onStack, session, close } = await openCliStack(options);
-  const settings = { ...options, session };
+  const { onStack, close } = await openCliStack(options);
+  let session: Promise<Session> | undefined;
+  const settings = { ...options, session: () => (session ??= sessionWithSecrets(options, onStack)) };
   return {
     up: (targets = [], hooks = {}) => upWith(onStack, settings, targets, hooks),
     preview: async (json, targets = [], expectsNoChange = false) => {
@@ -129,8 +139,13 @@ async function previewWith(
 ): Promise<void> {
   const [state, session] = [await exportState(cli, "--show-secrets"), await settings.session()];
   const access = accessOf(readPulumiState(state), settings);
+  const { previewed } = await askResources(
+    openHostSteps(cli, state, settings).onStack,
+    session,
+    parseState(state).resources,
+  );
   const checked = await checkStack(
-    { ...session, targets },
+    { ...session, targets, previewed },
     { access, state, isUp: false, mayBeDown: !expectsNoChange },
   );
   const { onStack } = openHostSteps(annotating(cli, checked, false), state, settings);
@@ -167,7 +182,10 @@ async function upWith(
 ): Promise<Outputs> {
   const exported = await exportState(cli, "--show-secrets");
   const state = readPulumiState(exported);
-  const session = { ...(await settings.session()), targets };
+  const { resources } = parseState(exported);
+  const opened = await settings.session();
+  const { previewed, steps } = await askResources(openHostSteps(cli, exported, settings).onStack, opened, resources);
+  const session = { ...opened, targets, previewed };
   // The hosts of a stack that the direct engine has created have its kubeconfig.
   const access =
     accessOf(state, settings) ??
@@ -176,10 +194,11 @@ async function upWith(
   await using checked = await checkStack(session, { access, state: exported, isUp: true, mayBeDown });
   const { cluster } = checked;
   const { onStack, runOwnSteps } = openHostSteps(annotating(cli, checked, true), exported, settings);
-  const { resources } = parseState(exported);
   const isSparing = isRollback(session.config.values) && targets.length === 0 && !state.isEmpty;
+  const preview = async (flags: readonly string[] = []): Promise<PreviewedSteps> =>
+    (flags.length === 0 ? steps : undefined) ?? previewSteps(onStack, flags);
   const flags = isSparing
-    ? await sparingFlags(onStack, session, resources, checked.resources)
+    ? await sparingFlags(preview, session, resources, checked.resources)
     : targetFlags(targets, checked.objects);
   const takesOver = cluster?.inventory !== undefined;
   if (takesOver && targets.length > 0)
@@ -190,7 +209,7 @@ async function upWith(
   const claims = isSparing ? sparedClaims(cluster?.plan) : [];
   if (targets.length === 0 && !isStale && claims.length === 0)
     await refuseProtectedRemovals(onStack, settings.fullName ?? settings.stack.stack, exported, checked, flags);
-  await confirmLosses("up", settings, isSparing ? [] : await lossesOfUp(onStack, resources, flags), async () =>
+  await confirmLosses("up", settings, isSparing ? [] : await lossesOfUp(() => preview(flags), resources), async () =>
     cluster === undefined ? [] : findLosses(cluster.kubectl, cluster.plan),
   );
   reportReruns(settings, checked);

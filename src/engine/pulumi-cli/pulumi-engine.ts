@@ -8,6 +8,7 @@ import type { Stack } from "../stack-file/load-stack.ts";
 import type { Target } from "../targets.ts";
 import { openPulumi, type Pulumi } from "./pulumi-cli.ts";
 import type { PulumiSettings } from "./pulumi-stack.ts";
+import { givenKubeconfig } from "../../config/program-record.ts";
 
 export interface PulumiEngineSettings extends Omit<PulumiSettings, "stack" | "readOnly" | "env"> {
   readonly stack: Stack;
@@ -64,8 +65,9 @@ export class PulumiEngine implements Engine {
       env: { ...options.env, [checkedVariable]: "1" },
       stack: stack.onThisMachine().options,
       existingCluster: controlPlane.mode === "existing" ? stackAccess(config, workspace, stack.name) : undefined,
+      // The state has the content of a kubeconfig that the program gives, and not its file.
       writtenAccess:
-        controlPlane.mode === "existing"
+        controlPlane.mode === "existing" && controlPlane.kubeconfig !== givenKubeconfig(stack.name)
           ? { ...controlPlane, isRecorded: expectedClusterId(config) !== undefined }
           : undefined,
     });

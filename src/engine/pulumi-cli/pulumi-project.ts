@@ -17,6 +17,7 @@ import {
   type StackOptions,
   type StackSecret,
 } from "../stack-file/read-stack.ts";
+import { recordVariable } from "../../config/program-record.ts";
 
 /** Where a stack's state is stored: in the user's own backend, in quorum's files as earlier releases chose, or in files that are deleted after a preview. */
 export type Backend = "user" | "own" | "scratch";
@@ -33,6 +34,7 @@ export interface PulumiProject {
  * With the user's own backend, the checkout is the project, as it is for a manual `pulumi up`. Without one, or if the command line
  * overrides the stack's file, the project is a directory of its own: the CLI writes to the stack's file, and must not change the user's.
  *
+ * @param folder the name of that directory, for a run beside another one
  * @throws naming each secret that is not set yet, if only the CLI can store it
  */
 export function preparePulumiProject(
@@ -40,15 +42,18 @@ export function preparePulumiProject(
   options: StackOptions,
   backend: Backend,
   env: Environment = process.env,
+  folder?: string,
 ): PulumiProject {
+  const { program } = options.source ?? {};
   const overridden =
-    [options.context, options.configFile, options.loadsInto, options.rewrite].some((given) => given !== undefined) ||
-    (options.unavailableImages ?? []).length > 0;
+    [options.context, options.configFile, options.loadsInto, options.rewrite, program].some(
+      (given) => given !== undefined,
+    ) || (options.unavailableImages ?? []).length > 0;
   if (backend === "user" && !overridden) {
     refuseUnsetSecrets(workspace, options);
     return { directory: workspace.root, env: {}, secrets: [] };
   }
-  const directory = join(workspace.stateDir, backend === "scratch" ? "preview" : "pulumi");
+  const directory = join(workspace.stateDir, folder ?? (backend === "scratch" ? "preview" : "pulumi"));
   if (backend === "scratch") rmSync(directory, { recursive: true, force: true });
   const state = backend === "scratch" ? join(directory, "state") : join(workspace.stateDir, "state");
   const variables = backend === "user" ? {} : ownBackendVariables(workspace, state, env);
@@ -65,7 +70,7 @@ export function preparePulumiProject(
   const values = withEncrypted(document["config"] as Record<string, unknown>, encrypted);
   const config = withRunner("cli", withRecord(values, clusterRecord(workspace, options)));
   writePrivate(file, forCli({ ...(salt === undefined ? {} : { encryptionsalt: salt }), ...document, config }));
-  return { directory, env: variables, secrets };
+  return { directory, env: { ...variables, ...(program && { [recordVariable]: JSON.stringify(program) }) }, secrets };
 }
 
 /**

@@ -42,20 +42,27 @@ export interface PulumiSettings {
   readonly env?: Readonly<Record<string, string>>;
 }
 
+/** What it takes to run the CLI on a stack. */
+export type ProjectSettings = Pick<
+  PulumiSettings,
+  "program" | "backend" | "isNew" | "workspace" | "stack" | "fullName" | "readOnly" | "log" | "env"
+> & {
+  /** As for `preparePulumiProject`. */
+  readonly folder?: string;
+};
+
 /** Runs the CLI on a stack. */
 export type OnStack = (args: readonly string[], more?: ProcessOptions) => Promise<ProcessResult>;
 
 /** An existing, configured stack of the CLI. */
 interface CliStack {
   readonly onStack: OnStack;
-  /** Runs the checks of the same stack in this process, with its secrets. */
-  readonly session: () => Promise<Session>;
   /** Removes anything that was only created for a preview. */
   readonly close: () => void;
 }
 
 /** Finds the stack in its backend, creates it if necessary, and configures it. */
-export async function openCliStack(settings: PulumiSettings): Promise<CliStack> {
+export async function openCliStack(settings: ProjectSettings): Promise<CliStack> {
   const backend = backendFor(settings);
   const { project, name, run, onStack } = openProject(settings, backend);
   if (backend !== "user" || settings.readOnly !== true) await createStack(run, name, backend);
@@ -65,10 +72,8 @@ export async function openCliStack(settings: PulumiSettings): Promise<CliStack> 
       `config set ${path}`,
       await onStack(["config", "set", "--secret", "--path", path], { input: `${value}\n` }),
     );
-  let session: Promise<Session> | undefined;
   return {
     onStack,
-    session: () => (session ??= sessionWithSecrets(settings, onStack)),
     close: () => {
       if (backend === "scratch") rmSync(project.directory, { recursive: true, force: true });
     },
@@ -84,10 +89,10 @@ interface OpenProject {
 }
 
 function openProject(
-  { program, workspace, stack, fullName, env: more }: PulumiSettings,
+  { program, workspace, stack, fullName, env: more, folder }: ProjectSettings,
   backend: Backend,
 ): OpenProject {
-  const project = preparePulumiProject(workspace, stack, backend);
+  const project = preparePulumiProject(workspace, stack, backend, process.env, folder);
   // The file backend has no organizations.
   const name = backend === "user" ? (fullName ?? stack.stack) : stack.stack;
   const run: OnStack = (args, options = {}) => {
@@ -98,7 +103,7 @@ function openProject(
 }
 
 /** The backend with the stack's state. A preview does not create a missing stack in its backend. */
-function backendFor(settings: PulumiSettings): Backend {
+function backendFor(settings: ProjectSettings): Backend {
   const { backend, isNew = false, stack, fullName: name = stack.stack, readOnly = false, log } = settings;
   if (backend === "scratch" && !readOnly)
     throw new Error(
@@ -117,7 +122,7 @@ async function createStack(run: OnStack, name: string, backend: Backend): Promis
 }
 
 /** The direct engine's view of the stack, with configuration values from the CLI: only the CLI can decrypt its secrets. */
-async function sessionWithSecrets({ session }: PulumiSettings, onStack: OnStack): Promise<Session> {
+export async function sessionWithSecrets({ session }: PulumiSettings, onStack: OnStack): Promise<Session> {
   const opened = await session();
   const result = await onStack(["config", "--json", "--show-secrets"]);
   expectSuccess("config", result);

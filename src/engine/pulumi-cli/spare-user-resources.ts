@@ -5,8 +5,7 @@ import { refusedExitCode } from "../inventory/data-guards.ts";
 import { userResources } from "../runtime/user-resources.ts";
 import type { Session } from "../session/session.ts";
 import { nameOf, neededBy, type StateResource } from "./pulumi-state.ts";
-import { previewSteps } from "./preview-steps.ts";
-import type { OnStack } from "./pulumi-stack.ts";
+import type { PreviewedSteps } from "./preview-steps.ts";
 
 type Declared = Omit<StateResource, "parent"> & { readonly parent?: string | undefined };
 
@@ -17,7 +16,7 @@ type Declared = Omit<StateResource, "parent"> & { readonly parent?: string | und
  * @throws if the app needs a resource of the user's that only the state, or only the program has
  */
 export async function sparingFlags(
-  onStack: OnStack,
+  preview: () => Promise<PreviewedSteps>,
   { config, log }: Session,
   state: readonly StateResource[],
   program: readonly Declared[],
@@ -29,7 +28,7 @@ export async function sparingFlags(
     refuse(`this checkout's program gives the app outputs of ${namesOf(added)}, which the stack does not have`);
   const declared = new Set(program.map(({ urn }) => urn));
   const { missing, needed } = await findMissing(
-    onStack,
+    preview,
     state,
     [...byUser].filter((urn) => !declared.has(urn)),
     byUser,
@@ -66,13 +65,13 @@ function usedOnlyIn(one: readonly Declared[], other: readonly Declared[], byUser
  * @throws if the run would have to change one of quorum's resources among them
  */
 async function findMissing(
-  onStack: OnStack,
+  preview: () => Promise<PreviewedSteps>,
   state: readonly StateResource[],
   unseen: readonly string[],
   byUser: ReadonlySet<string>,
 ): Promise<{ missing: string[]; needed: ReadonlySet<string> }> {
   if (unseen.length === 0) return { missing: [], needed: new Set() };
-  const { operationsOf } = await previewSteps(onStack);
+  const { operationsOf } = await preview();
   const missing = unseen.filter((urn) => operationsOf(urn).every((operation) => /^(delete|discard)$/.test(operation)));
   const needed = neededBy(state, ({ urn }) => missing.includes(urn));
   const changed = state.flatMap(({ urn, type, custom }) =>

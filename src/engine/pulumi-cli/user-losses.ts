@@ -1,10 +1,10 @@
 import { type DataLoss, userResource, warnOfLosses } from "../inventory/data-loss.ts";
 import { keyOf } from "../runtime/objects.ts";
 import { userResources } from "../runtime/user-resources.ts";
-import type { OnStack, PulumiSettings } from "./pulumi-stack.ts";
+import type { PulumiSettings } from "./pulumi-stack.ts";
 import { nameOf, neededBy, type StateResource } from "./pulumi-state.ts";
 import { identityIn } from "./state-objects.ts";
-import { previewSteps } from "./preview-steps.ts";
+import type { PreviewedSteps } from "./preview-steps.ts";
 
 /** The user's resources whose removal from the state deletes something. */
 function deletable(state: readonly StateResource[]): StateResource[] {
@@ -20,15 +20,14 @@ function lossOf(resource: StateResource, remark = ""): DataLoss {
   return { object, lost: [userResource + remark] };
 }
 
-/** The user's resources that an `up` with these flags deletes or replaces. Only their providers know that, so it takes a preview. */
+/** The user's resources that an `up` deletes or replaces. Only their providers know that, so it takes a preview. */
 export async function lossesOfUp(
-  onStack: OnStack,
+  preview: () => Promise<PreviewedSteps>,
   state: readonly StateResource[],
-  flags: readonly string[],
 ): Promise<DataLoss[]> {
   const candidates = deletable(state);
   if (candidates.length === 0) return [];
-  const { operationsOf, isWhole } = await previewSteps(onStack, flags);
+  const { operationsOf, isWhole } = await preview();
   return candidates.flatMap((resource) => {
     const operations = operationsOf(resource.urn);
     if (operations.some((op) => op.includes("replace"))) return lossOf(resource, ", which a new one replaces");

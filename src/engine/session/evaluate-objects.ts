@@ -4,6 +4,8 @@ import type { KubectlTarget } from "../../system/kubectl.ts";
 import { recordOf } from "../../config/record-file.ts";
 import { offline } from "../../config/offline.ts";
 import { kubeconfigStep } from "../../plan/control-plane/steps/index.ts";
+import type { Registration } from "../runtime/registration.ts";
+import { userResources } from "../runtime/user-resources.ts";
 
 /** Runs the program without its providers: built images and the outputs of other resources are unknown. */
 export async function evaluateObjects(
@@ -20,7 +22,7 @@ export async function evaluateObjects(
     step === `control-plane-${kubeconfigStep}` && access?.kubeconfig !== undefined
       ? { stdout: readFileSync(access.kubeconfig, "utf8") }
       : {};
-  const { resources } = await evaluateWith(
+  const evaluated = await evaluateWith(
     silent,
     {
       image: (resource) => Promise.resolve(images.unresolved(resource)),
@@ -28,5 +30,22 @@ export async function evaluateObjects(
     },
     true,
   );
+  const resources = withUserResources(evaluated.resources, session.previewed ?? []);
   return { resources, objects: objectsOf(silent, resources) };
+}
+
+/** Adds the resources of the user's code, and the dependencies of the stack's own on them. */
+function withUserResources(own: readonly Registration[], previewed: readonly Registration[]): readonly Registration[] {
+  const byUser = userResources(previewed);
+  if (byUser.size === 0) return own;
+  const used = new Map(
+    previewed.map(({ urn, dependencies }) => [urn, dependencies.filter((other) => byUser.has(other))]),
+  );
+  return [
+    ...own.map((resource) => ({
+      ...resource,
+      dependencies: [...resource.dependencies, ...(used.get(resource.urn) ?? [])],
+    })),
+    ...previewed.filter(({ urn }) => byUser.has(urn)),
+  ];
 }

@@ -44,6 +44,8 @@ export interface Session {
   readonly workspace: Workspace;
   readonly config: PulumiConfig;
   readonly program: ProgramRun["program"];
+  /** The resources of Pulumi's preview, if `program` declares only those of the stack file. @default it declares all */
+  readonly previewed?: readonly Registration[] | undefined;
   readonly tools: Tools;
   readonly timeoutSeconds: number;
   /** For the keys in a diagnosis. @default none */

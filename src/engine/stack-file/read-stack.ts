@@ -18,6 +18,8 @@ import { isEncrypted, secretReader, type StackSecret } from "./stack-secrets.ts"
 import { refuseTemplateSecrets } from "./template-secrets.ts";
 import { type Project, projectDefaults } from "../../config/project-defaults.ts";
 import { nameOfFile, recordFile, stackFile } from "../../config/stack-paths.ts";
+import { inProgram, mergeProgram, type ProgramRecord } from "../../config/program-record.ts";
+import { deployedRecord, withProgram } from "./with-program.ts";
 
 export { secretVariable, type StackSecret } from "./stack-secrets.ts";
 
@@ -33,6 +35,10 @@ export interface PulumiConfig {
 
 export interface StackOptions extends Overrides {
   readonly stack: string;
+  /** The stack's name in the user's backend, such as `acme/shop/dev`. @default its name */
+  readonly fullStack?: string | undefined;
+  /** The `config` of `deploy()`; null if the program passes none. @default that of the last deployment */
+  readonly program?: ProgramRecord | null;
   readonly loadsInto?: ToolCluster | undefined;
   /** Read instead of Pulumi.<stack>.yaml. */
   readonly configFile?: string | undefined;
@@ -52,8 +58,11 @@ export interface StackSource {
   readonly project: Project;
   readonly file: string;
   readonly text: string;
-  /** The content of `config:`, each key with its prefix, merged over that of the bases. */
+  /** The content of `config:`, each key with its prefix, merged over that of the bases, and `program` over both. */
   readonly values: Readonly<Record<string, unknown>>;
+  /** The `config` of `deploy()`, and the values without it. @default the program passes none */
+  readonly program?: ProgramRecord | undefined;
+  readonly written?: StackSource["values"];
   /** The files that it extends. @default none */
   readonly bases?: readonly Base[];
   /** @default all keys have a value */
@@ -66,7 +75,7 @@ export function readStack(workspace: Workspace, options: StackOptions): PulumiCo
   const { project } = source;
   const opened = openEnvironments(workspace, source, options);
   const raw = applyOverrides(withEnvironments(source, opened?.values, options.stack), options);
-  const secrets = secretReader(workspace, sectionPrefix, options, secretsName(source, options));
+  const secrets = secretReader(workspace, sectionPrefix, { ...options, source }, secretsName(source, options));
   const values: Record<string, string> = { ...project.defaults };
   const secretKeys: string[] = [...(opened?.secretKeys ?? [])];
   for (const [key, value] of Object.entries(raw)) {
@@ -92,11 +101,13 @@ const hasEnvironment = ({ text, file }: StackSource): boolean =>
 
 /** A stack's sections with the values that the CLI reports for a stack with environments, which include those of its own file. */
 export function withEnvironments(
-  { values, bases = [] }: StackSource,
+  { values, bases = [], program }: StackSource,
   opened: StackSource["values"] | undefined,
   stack: string,
 ): StackSource["values"] {
-  return opened === undefined ? values : { ...values, ...composeSections(bases, opened, stack) };
+  if (opened === undefined) return values;
+  const all = { ...values, ...composeSections(bases, opened, stack) };
+  return program === undefined ? all : mergeProgram(all, program.sections, stack);
 }
 
 /**
@@ -118,9 +129,9 @@ export function readCliStack(
   const hasKey = document["encryptionsalt"] !== undefined || document["encryptedkey"] !== undefined;
   const isKnown = (path: string) => options.knownSecrets?.has(path.slice(sectionPrefix.length + 1)) === true;
   if (hasKey) refuseUnsetSecrets(workspace, { ...options, source }, isKnown);
-  const reader = secretReader(workspace, sectionPrefix, options, secretsName(source, options));
+  const reader = secretReader(workspace, sectionPrefix, { ...options, source }, secretsName(source, options));
   const stays = (secret: unknown, path: string) =>
-    !isKnown(path) && (hasKey || (encryptedByBackend && isEncrypted(secret)));
+    !isKnown(path) && secret !== inProgram && (hasKey || (encryptedByBackend && isEncrypted(secret)));
   const plain = Object.entries(config).map(([key, value]) => [key, reader.withoutSecrets(value, key, stays)] as const);
   reader.refuseMissing();
   return {
@@ -180,9 +191,12 @@ function readProject(workspace: Workspace): Project {
 export function readStackSource(workspace: Workspace, options: StackOptions): StackSource {
   const project = readProject(workspace);
   const file = stackFile(workspace, options);
+  const program = options.program === undefined ? deployedRecord(workspace, options) : (options.program ?? undefined);
   if (!existsSync(file)) {
     if (options.configFile !== undefined)
       throw new Error(`--config-file is ${options.configFile}, but that file does not exist; set it to the stack file`);
+    if (program !== undefined)
+      return withProgram(workspace, { project, file, text: "", values: {} }, options.stack, program);
     const near = readdirSync(workspace.root).find((name) => plainName(name) === plainName(basename(file)));
     if (near !== undefined)
       throw new Error(`${basename(file)} was not found, but ${near} exists; rename it to ${basename(file)}`);
@@ -207,12 +221,12 @@ export function readStackSource(workspace: Workspace, options: StackOptions): St
     throw new Error(
       `--stack is ${options.stack}, which has its own ${basename(usual)}, but ${own.name} is ephemeral and would replace it; use another name, such as pr-12`,
     );
-  return { project, file, text: own.text, values, bases, emptyKeys };
+  return withProgram(workspace, { project, file, text: own.text, values, bases, emptyKeys }, options.stack, program);
 }
 
 /** The sections of Pulumi.yaml that have no effect, as a stack's own replace them as a whole. */
-export function replacedSections({ project, values }: StackSource): string[] {
-  return Object.entries(project.defaults).flatMap(([key, text]) => replacedWarning(key, text, values) ?? []);
+export function replacedSections({ project, values, written = values }: StackSource): string[] {
+  return Object.entries(project.defaults).flatMap(([key, text]) => replacedWarning(key, text, written) ?? []);
 }
 
 /** Windows hides file extensions, and not every system is case-sensitive. */

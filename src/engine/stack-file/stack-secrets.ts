@@ -4,6 +4,7 @@ import type { Workspace } from "../../system/files.ts";
 import { rememberSecrets } from "../../system/secret-values.ts";
 import { SecretsFile } from "./secrets-file.ts";
 import type { StackOptions } from "./read-stack.ts";
+import { inProgram } from "../../config/program-record.ts";
 
 /** A secret of a stack file, with its path for `pulumi config set --path`. */
 export interface StackSecret {
@@ -36,11 +37,13 @@ export function secretReader(workspace: Workspace, project: string, options: Sta
   const unclear: string[] = [];
   const found: StackSecret[] = [];
 
-  const valueOf = (path: string): string => {
+  const valueOf = (path: string, encrypted: unknown): string => {
     const key = path.startsWith(`${project}:`) ? path.slice(project.length + 1) : path;
     if (placeholders) return `unset:${key}`;
     const known = options.knownSecrets?.get(key);
     if (known !== undefined) return known;
+    const ofProgram = encrypted === inProgram ? options.source?.program?.secrets[path] : undefined;
+    if (ofProgram !== undefined) return ofProgram;
     const variable = secretVariable(key);
     // CI systems pass an empty variable for an unset secret.
     const given = env[variable];
@@ -68,7 +71,7 @@ export function secretReader(workspace: Workspace, project: string, options: Sta
   ): unknown =>
     mapSecrets(value, path, (encrypted, at) => {
       if (stays(encrypted, at)) return { secure: encrypted };
-      const secret = valueOf(at);
+      const secret = valueOf(at, encrypted);
       found.push({ path: at, value: secret });
       if (!placeholders) rememberSecrets([secret]);
       return put(secret);

@@ -77,9 +77,13 @@ async function readNewValues(run: Run<SetArguments>, name: string): Promise<NewV
     const file = basename(stack.options.source.file);
     const secret = findKey(
       name,
-      secrets,
+      [...secrets, ...secretsOf(stack).filter(({ form }) => form === "program")],
       `first add it to ${file}, such as services.SERVICE.secrets.env.NAME: { secure: unset }`,
     );
+    if (secret.form === "program")
+      throw new Error(
+        `${secret.key} is in the config that your program passes to deploy(); change it there, and run pulumi up`,
+      );
     return [{ ...secret, value: await readValue(secret.key) }];
   };
   const values = files.length > 0 ? await readEnvValues(run, files, secrets) : await read();

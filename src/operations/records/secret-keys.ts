@@ -10,14 +10,15 @@ import { appNamespaceRoles, namespaceRoleOf } from "../../plan/calls/index.ts";
 import { hashedMark, passwordHash } from "../../plan/services/index.ts";
 import { isMapping, mapValues, valueAt } from "../../plan/util/index.ts";
 import type { Sections } from "./release.ts";
+import { inProgram } from "../../config/program-record.ts";
 
 /** A secret of a stack file. */
 export interface SecretKey {
   /** As in messages and in the store: `services.web.secrets.env.API_KEY`. */
   readonly key: string;
   readonly path: ValuePath;
-  /** How the file has it: as `{ secure: unset }`, as a ciphertext or in an environment of Pulumi, or in plain text or a file. */
-  readonly form: "unset" | "encrypted" | "environment" | "plain";
+  /** How the file has it: as `{ secure: unset }`, as a ciphertext, in an environment of Pulumi or its program, or in plain text or a file. */
+  readonly form: "unset" | "encrypted" | "environment" | "program" | "plain";
 }
 
 export function secretsInSections(sections: Sections): SecretKey[] {
@@ -39,6 +40,7 @@ export function secretsInSections(sections: Sections): SecretKey[] {
 
 function formOf(content: unknown): SecretKey["form"] {
   if (content === "in an environment") return "environment";
+  if (content === inProgram) return "program";
   return isEncrypted(content) ? "encrypted" : "unset";
 }
 

@@ -33,6 +33,7 @@ export async function listValues({ stack }: Run): Promise<{ readonly value: List
     const [stored, own] = [store.values.get(key), local.find(key)];
     const namespace = stored?.namespace ?? (secret && storeNamespaceOf(secret, store.config));
     const describe = (): [ListedValue["source"], string] => {
+      if (secret?.form === "program") return ["pulumi", "set by the program, in the config of deploy()"];
       if (secret !== undefined && secret.form !== "unset" && (stored === undefined || secret.form === "environment"))
         return ["pulumi", `set with Pulumi, in ${basename(stack.options.source.file)}`];
       if (stored !== undefined) return ["store", `stored ${storedBy(stored)}`];

@@ -14,7 +14,7 @@ import {
 import { ownKubeconfig } from "../../engine/kubernetes/cluster-access.ts";
 import { isFailedRequest, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { PulumiEngine } from "../../engine/pulumi-cli/pulumi-engine.ts";
-import { programFile } from "../../program/project/entry-point.ts";
+import { hasOwnCode, programFile } from "../../program/project/entry-point.ts";
 import type { Session } from "../../engine/session/session.ts";
 import { enforce, evaluatePolicies } from "../../engine/session/enforce-policy.ts";
 import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
@@ -27,6 +27,7 @@ import { deployTimeoutSeconds } from "./deploy-timeout.ts";
 import type { Log } from "../../system/output.ts";
 import type { Run } from "./run.ts";
 import { verboseOnly } from "../../system/progress.ts";
+import { declareFrom, programArguments } from "./program-arguments.ts";
 
 /** The engine of a stack, and whether it was chosen without the record in its cluster. */
 export type StackEngine = EngineChoice & { readonly isUnchecked: boolean };
@@ -189,7 +190,7 @@ export async function openSession(run: Run, secrets: "required" | "available" = 
   return {
     workspace,
     config: stack.values({ owner }),
-    program: run.program ?? programFile(workspace),
+    program: run.program ?? programOf(run),
     tools: {
       kubectl: () => toolPath("kubectl"),
       docker: dockerForBuilds,
@@ -215,6 +216,16 @@ export async function openSession(run: Run, secrets: "required" | "available" = 
       enforce(evaluatePolicies(config, stack.name, objects), report);
     },
     log,
+  };
+}
+
+/** Only Pulumi runs the user's code for a stack of its CLI, as that code may need a compiler, lookups or other stacks. */
+function programOf(run: Run): Session["program"] {
+  const isDirect = (run.engine?.engine ?? run.options.engine) === "direct";
+  if (isDirect || !hasOwnCode(workspace)) return programFile(workspace);
+  return async () => {
+    const choice = await engineOf(run);
+    return declareFrom(choice.engine === "cli" ? await programArguments(run, choice) : undefined);
   };
 }
 

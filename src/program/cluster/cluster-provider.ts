@@ -1,5 +1,5 @@
 import * as k8s from "@pulumi/kubernetes";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import type { ControlPlane } from "../../../components/control-plane/control-plane.ts";
 
 /**
@@ -7,11 +7,18 @@ import type { ControlPlane } from "../../../components/control-plane/control-pla
  *
  * An existing cluster gets no `clusterIdentifier`. A new one would replace every object, and the old provider, which reads the same
  * kubeconfig, would delete them from the new cluster.
+ *
+ * @param dependsOn the user's resources, which Pulumi then deletes after all objects
+ * @param content of a kubeconfig that the program has given. The state has it, so that `destroy` works without its file
  */
-export function createProvider(cluster: ControlPlane): k8s.Provider {
+export function createProvider(
+  cluster: ControlPlane,
+  dependsOn: readonly pulumi.Input<pulumi.Resource>[] = [],
+  content?: string,
+): k8s.Provider {
   // The SDK defaults `kubeconfig` to this machine's KUBECONFIG. Without the input, the provider reads that variable in each run.
   const withoutDefault: pulumi.ResourceTransformation = ({ props, opts }) => ({
-    props: { ...props, kubeconfig: cluster.access.kubeconfig },
+    props: { ...props, kubeconfig: content === undefined ? cluster.access.kubeconfig : pulumi.secret(content) },
     opts,
   });
   return new k8s.Provider(
@@ -24,6 +31,6 @@ export function createProvider(cluster: ControlPlane): k8s.Provider {
       // The program's values take precedence over those of other field managers.
       enablePatchForce: true,
     },
-    { dependsOn: [cluster], transformations: [withoutDefault] },
+    { dependsOn: [cluster, ...dependsOn], transformations: [withoutDefault] },
   );
 }

@@ -6,6 +6,7 @@ import { hasReason, KubectlError } from "../../system/kubectl-errors.ts";
 import { KubectlClient, resourceName } from "../../system/kubectl.ts";
 import { toolPath } from "../../local/tools.ts";
 import { inTemporaryDirectory } from "../../system/files.ts";
+import { projectRoot } from "../../system/paths.ts";
 
 /** Connection settings of a stack's cluster. */
 export interface StackCluster {
@@ -24,7 +25,9 @@ export async function withCluster<Result>(
 ): Promise<Result> {
   const path = await toolPath("kubectl");
   const isText = kubeconfig?.includes("\n") === true || kubeconfig?.trimStart().startsWith("{") === true;
-  if (!isText) return use(new KubectlClient({ path, access: { kubeconfig, context }, timeoutSeconds }));
+  // Pulumi runs a program in the directory of its `main`.
+  const named = kubeconfig?.startsWith(".quorum/") === true ? join(projectRoot, kubeconfig) : kubeconfig;
+  if (!isText) return use(new KubectlClient({ path, access: { kubeconfig: named, context }, timeoutSeconds }));
   return inTemporaryDirectory(join(tmpdir(), "quorum-"), async (directory) => {
     const file = join(directory, "kubeconfig");
     writeFileSync(file, kubeconfig, { mode: 0o600 });

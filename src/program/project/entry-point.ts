@@ -2,7 +2,7 @@ import { existsSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { readTextFile } from "../../config/text-file.ts";
 import { readJsonFile, type Workspace } from "../../system/files.ts";
-import { isMapping, list, mapOf, parseYaml } from "../../plan/util/index.ts";
+import { attempt, isMapping, list, mapOf, parseYaml } from "../../plan/util/index.ts";
 
 const indexFiles = ["index.js", "index.mjs", "index.ts", "index.mts"];
 
@@ -28,6 +28,16 @@ export function programFile(workspace: Workspace): string {
   throw new Error(
     `Pulumi.yaml: main is ${JSON.stringify(main)}, but it must be a file, or a directory with ${list(indexFiles, "or")}; set it to the stack's program, such as index.ts`,
   );
+}
+
+/** A program that only calls `deploy()`, as those of `init` do, without its white space. */
+const onlyDeploy =
+  /^(import\{deploy\}from|const\{deploy\}=require\()["']([^."'][^"']*\/stack|\.\/src\/program\/deploy\.ts)["']\)?;?(exportdefaultawait|exportconst\{[\w,]*\}=await|module\.exports=\(\)=>)deploy\(\);?$/;
+
+/** Whether the program may do more than call `deploy()` without arguments. Only then is it worth asking Pulumi about it. */
+export function hasOwnCode(workspace: Workspace): boolean {
+  const text = attempt(() => readTextFile(programFile(workspace)));
+  return text !== undefined && !onlyDeploy.test(text.replace(/^\s*\/\/.*/gm, "").replace(/\s/g, ""));
 }
 
 const isDirectory = (path: string): boolean => existsSync(path) && statSync(path).isDirectory();

@@ -6,6 +6,7 @@ import { sparingFlags } from "../../../src/engine/pulumi-cli/spare-user-resource
 import { lossesOfDown, lossesOfUp } from "../../../src/engine/pulumi-cli/user-losses.ts";
 import { createUrn } from "../../../src/engine/runtime/registration.ts";
 import type { Session } from "../../../src/engine/session/session.ts";
+import { previewSteps } from "../../../src/engine/pulumi-cli/preview-steps.ts";
 
 function resource(type: string, name: string, more: Partial<StateResource> = {}): StateResource {
   return {
@@ -32,6 +33,10 @@ const app = (...used: StateResource[]) => [
 ];
 const db = resource("aws:rds/instance:Instance", "db");
 const previews =
+  (...args: Parameters<typeof cliWith>) =>
+  () =>
+    previewSteps(cliWith(...args));
+const cliWith =
   (op?: string, code = 0) =>
   () =>
     Promise.resolve({ code, stderr: "", stdout: JSON.stringify({ steps: op ? [{ op, urn: db.urn }] : [] }) });
@@ -94,7 +99,7 @@ test.each([
   ["same", 255, []],
   [undefined, 255, [`${line}, if the program removes or replaces it: pulumi preview has failed`]],
 ])("up names the loss if its preview has the step %s and exits with %i", async (op, code, lines) => {
-  expect(lossLines(await lossesOfUp(previews(op, code), [db, ...app()], []))).toEqual(lines);
+  expect(lossLines(await lossesOfUp(previews(op, code), [db, ...app()]))).toEqual(lines);
 });
 
 test("down names neither what is protected, retained or only read, nor what a protected resource needs", () => {
