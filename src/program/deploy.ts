@@ -88,8 +88,8 @@ async function declareStack(options: DeployOptions, supervisor: Supervisor | und
   const cluster = new ControlPlane("control-plane", config.controlPlane, { dependsOn });
   const annotations = await supervisor?.check(cluster.access, options, record);
   // Values that the checks refuse must not become those of a rollback.
-  if (record !== undefined && isPulumiEngine()) declareRecord(record);
-  const provider = createProvider(cluster, dependsOn, record?.secrets[kubeconfigKey]);
+  const recorded = record !== undefined && isPulumiEngine() ? [await declareRecord(record)] : [];
+  const provider = createProvider(cluster, [...dependsOn, ...recorded], record?.secrets[kubeconfigKey]);
   const context = await withDetectedCluster(openStack(config, stack, cluster, provider, localNodes));
   await Promise.all(preflightChecks.map((check) => check(context)));
 

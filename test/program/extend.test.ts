@@ -1,10 +1,12 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { describe, expect, test } from "vitest";
-import { deploy } from "../../src/program/deploy.ts";
 import type { DeployOptions } from "../../src/program/deploy-types.ts";
 import { objectsOf } from "../support/run-program.ts";
 import { record } from "../support/recorder.ts";
+
+// run-program.ts must first replace the reads of the cluster.
+const { deploy } = await import("../../src/program/deploy.ts");
 
 const config = {
   images: { registry: "registry.example.com/team", digests: "allowed" },

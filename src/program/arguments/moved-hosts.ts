@@ -35,8 +35,10 @@ export function movedHosts(program: Sections, state: StackState): string | undef
   });
   if (moved.length === 0) return undefined;
   const stack = `--stack ${pulumi.getStack()}`;
+  const isMember = (name: string): boolean =>
+    state.urns.some((urn) => ["init", "join"].some((step) => urn.endsWith(`::control-plane-${name}-${step}`)));
   const hasSurvivor = Object.entries(mapOf(valueAt(sections, hostsPath))).some(
-    ([name, host]) => mapOf(host)["role"] !== "worker" && !moved.some((each) => each.host === name),
+    ([name, host]) => mapOf(host)["role"] !== "worker" && isMember(name) && !moved.some((each) => each.host === name),
   );
   const controlPlane = state.urns.find((urn) => urn.endsWith(":ControlPlane::control-plane")) ?? "";
   const wayOn = hasSurvivor

@@ -154,12 +154,22 @@ export async function awaitDependencies({
   return [dependsOn ?? [], ofConfig ?? []] as unknown as pulumi.Input<pulumi.Resource>[];
 }
 
-/** Puts the record into Pulumi's state. */
-export function declareRecord({ sections, secrets }: ProgramRecord): void {
+/** Not in the SDK's published types. A dependency on a component itself would only be one on its children. */
+const { DependencyResource } = pulumi as unknown as {
+  readonly DependencyResource: new (urn: unknown) => pulumi.Resource;
+};
+
+/**
+ * Puts the record into Pulumi's state.
+ *
+ * @returns a dependency on it, by which `destroy --exclude-protected` keeps it with the cluster
+ */
+export async function declareRecord({ sections, secrets }: ProgramRecord): Promise<pulumi.Resource> {
   const entries = Object.entries(secrets).sort(byKey);
-  new pulumi.ComponentResource(recordType, "program-config", {
+  const { urn } = new pulumi.ComponentResource(recordType, "program-config", {
     format: recordFormat,
     config: JSON.stringify(sections),
     ...(entries.length > 0 && { secrets: pulumi.secret(JSON.stringify(Object.fromEntries(entries))) }),
   });
+  return new DependencyResource(await knownValue(urn));
 }
