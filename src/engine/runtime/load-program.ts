@@ -1,10 +1,26 @@
 import { randomUUID } from "node:crypto";
 import Module, { createRequire } from "node:module";
-import { basename } from "node:path";
+import { basename, dirname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import { mapOf, valueAt } from "../../plan/util/index.ts";
+import { readProjectFile } from "../../program/project/entry-point.ts";
+import { nearestWith } from "../../system/package-manager.ts";
 import { inRunOfParent, isOfProgram, programHooks } from "./program-hooks.ts";
+import { registerTypeScript } from "./require-typescript.ts";
 
 const { cache: commonJsModules } = createRequire(import.meta.url);
+
+/** A module of the program was not found or not understood, and Pulumi has a loader for it that quorum lacks. */
+export class LoadError extends Error {}
+
+const loadCodes = [
+  "MODULE_NOT_FOUND",
+  "ERR_MODULE_NOT_FOUND",
+  "ERR_UNKNOWN_FILE_EXTENSION",
+  "ERR_UNSUPPORTED_DIR_IMPORT",
+  "ERR_UNSUPPORTED_NODE_MODULES_TYPE_STRIPPING",
+  "ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX",
+];
 
 /**
  * Evaluates a program as Pulumi's Node.js runtime does: a default export is the stack's outputs, or a function that returns them.
@@ -17,11 +33,34 @@ export async function loadProgram(file: string): Promise<unknown> {
     if (isOfProgram(pathToFileURL(path).href)) delete commonJsModules[path];
   const hooks = registerHooks();
   try {
-    const url = `${pathToFileURL(file).href}?run=${randomUUID()}`;
-    const exported = exportOf((await import(url)) as Record<string, unknown>, file);
+    const exported = await evaluateFile(file);
     return await (typeof exported === "function" ? (exported as () => unknown)() : exported);
   } finally {
     hooks?.deregister();
+  }
+}
+
+async function evaluateFile(file: string): Promise<unknown> {
+  const root = nearestWith(dirname(file), ["Pulumi.yaml"]);
+  const project = root === undefined ? {} : readProjectFile({ root, stateDir: "" });
+  const { typescript, tsconfig, nodeargs } = mapOf(valueAt(project, ["runtime", "options"]));
+  const hasTsNode = typescript !== false && /\.[cm]?ts$/.test(file);
+  const name = typeof tsconfig === "string" ? tsconfig : "tsconfig.json";
+  // Pulumi looks in the directory of `main`, and never above.
+  const directory = "main" in project ? dirname(file) : (root ?? dirname(file));
+  try {
+    if (!hasTsNode || !file.endsWith(".ts") || !registerTypeScript(file, resolve(directory, name)))
+      return exportOf(
+        (await import(`${pathToFileURL(file).href}?run=${randomUUID()}`)) as Record<string, unknown>,
+        file,
+      );
+    const exported: unknown = createRequire(file)(file);
+    return Object.keys(mapOf(exported)).join() === "default" ? mapOf(exported)["default"] : exported;
+  } catch (error) {
+    if (!(error instanceof Error) || (!hasTsNode && nodeargs === undefined)) throw error;
+    // Node keeps an import of a type that lacks the keyword `type`, which then fails without a code.
+    const isOfLoader = "code" in error ? loadCodes.includes(String(error.code)) : error instanceof SyntaxError;
+    throw isOfLoader ? new LoadError(error.message, { cause: error }) : error;
   }
 }
 

@@ -49,6 +49,26 @@ test.each<[string, Record<string, string>]>([
   ["imports its resources", { "a.ts": 'export * from "./b.ts";', "b.ts": `${imports} ${create} export const n = 1;` }],
   ["is a CommonJS function", { "a.cjs": `${requires} module.exports = async () => { ${create} return { n: 1 }; };` }],
   ["requires its resources", { "a.cjs": 'require("./b.cjs"); exports.n = 1;', "b.cjs": `${requires} ${create}` }],
+  [
+    "is TypeScript for ts-node",
+    {
+      "a.ts": 'import { n } from "./b"; export = async () => ({ n });',
+      "b.ts": `${imports} ${create} export const n = 1;`,
+      "package.json": "{}",
+    },
+  ],
+  [
+    "awaits at its top level, in a package without a type",
+    { "a.ts": `${imports} ${create} export default await Promise.resolve({ n: 1 });`, "package.json": "{}" },
+  ],
+  [
+    "imports such a module",
+    {
+      "a.ts": 'export * from "./b.ts";',
+      "b.ts": `${imports} ${create} export const n = await 1;`,
+      "package.json": "{}",
+    },
+  ],
 ])("a program that %s has its resources and outputs in each run", async (_title, files) => {
   const { stdout, stderr } = await runTwice(files);
   expect(stdout, stderr).toBe('1 {"n":1}\n1 {"n":1}\n');
