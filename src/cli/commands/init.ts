@@ -11,6 +11,7 @@ import {
   someOf,
 } from "../../import/sources/find-compose.ts";
 import { openSource } from "../../import/sources/sources.ts";
+import { isForeignStackFile } from "../../import/stack/foreign-stack-file.ts";
 import { installWarnings, keepOutOfGit } from "../../import/stack/ignore-files.ts";
 import { localCluster } from "../../import/stack/local-cluster.ts";
 import { readKubeconfig } from "../../local/tool-clusters.ts";
@@ -44,8 +45,11 @@ export async function init(argv: string[]): Promise<number> {
   for (const line of [...writeProject(project), ...(await keepOutOfGit(project))]) printLine(line);
 
   const stacks = readdirSync(project).filter((name) => /^Pulumi\..+\.yaml$/.test(name));
-  if (words.length === 0 && options.host === undefined && stacks.length > 0)
+  const isDefault = words.length === 0 && options.host === undefined;
+  if (isDefault && stacks.some((name) => !isForeignStackFile(join(project, name))))
     printLine(`kept ${list(stacks)}; add another stack with npx quorum new STACK`);
+  else if (isDefault && stacks.length > 0 && !stacks.includes(`Pulumi.${stack}.yaml`))
+    printLine(`found no keys of quorum in ${list(stacks)}; add the app to a stack with npx quorum init STACK`);
   else if (from === undefined) {
     const top = nearestWith(project, [".git"]) ?? project;
     const found = candidatesIn(top).map((file) => relative(project, join(top, file)));

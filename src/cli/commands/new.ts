@@ -5,6 +5,7 @@ import { readImages } from "../../import/images/read-images.ts";
 import { importApp } from "../../import/import-app.ts";
 import { openSource } from "../../import/sources/sources.ts";
 import { type ClusterChoice, isOnServers } from "../../import/stack/cluster-choice.ts";
+import { isForeignStackFile } from "../../import/stack/foreign-stack-file.ts";
 import { localCluster, newLocalCluster } from "../../import/stack/local-cluster.ts";
 import type { Written } from "../../import/stack/write-stack.ts";
 import { readKubeconfig, toolCluster } from "../../local/tool-clusters.ts";
@@ -29,12 +30,17 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
   const { words, options } = readWords("new", argv);
   const [stack = ""] = words;
   const file = stackFile(workspace, { stack });
-  if (existsSync(file)) throw new Error(`${file} already exists, and is not overwritten; use another name`);
+  if (existsSync(file) && !isForeignStackFile(file))
+    throw new Error(`${file} already exists, and is not overwritten; use another name`);
   checkServerOptions(options);
   const extended = extendedStack(options);
   if (extended !== undefined && options.host !== undefined)
     throw new Error(
       `--from names the stack ${extended}, but --host needs the app's own files; name its Compose file or Dockerfile`,
+    );
+  if (extended !== undefined && existsSync(file))
+    throw new Error(
+      `${file} already exists, and is not overwritten; move it away, repeat this, and copy its keys into the new file`,
     );
   if (extended !== undefined) return extendStack(stack, extended, options, findLocal);
   const envFiles = options["env-file"] ?? [];

@@ -1,10 +1,11 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { stringify } from "yaml";
-import { programFile } from "../../program/project/entry-point.ts";
-import { newOwner } from "../../engine/stack-file/owner.ts";
+import { ownerKey } from "../../config/owner-note.ts";
+import { programFile, readProjectFile } from "../../program/project/entry-point.ts";
+import { newOwner, writeOwner } from "../../engine/stack-file/owner.ts";
 import { labelOf } from "../../import/project/label-names.ts";
-import { attempt } from "../../plan/util/index.ts";
+import { attempt, valueAt } from "../../plan/util/index.ts";
 import { readJsonFile } from "../../system/files.ts";
 import { installedPackage, nearestWith } from "../../system/package-manager.ts";
 
@@ -16,8 +17,24 @@ const programs = {
 
 const peers = ["pulumi", "kubernetes", "docker", "command"].map((name) => `@pulumi/${name}`);
 
+/** Whether a file imports quorum/stack, itself or through relative imports. */
+function importsQuorum(program: string): boolean {
+  const files = new Set([program]);
+  for (const file of files) {
+    const text = readFileSync(file, "utf8");
+    if (/["']quorum\/stack["']/.test(text)) return true;
+    for (const [, name = ""] of text.matchAll(/\b(?:from|import|require)[\s(]*["'](\.[^"'\n]*)["']/g)) {
+      const path = join(dirname(file), name);
+      const paths = ["", ".ts", ".js", "/index.ts", "/index.js"].map((ending) => join(path + ending));
+      const found = [...paths, path.replace(/js$/, "ts")].find((each) => existsSync(each) && statSync(each).isFile());
+      if (found !== undefined) files.add(found);
+    }
+  }
+  return false;
+}
+
 /**
- * Writes Pulumi.yaml and the program, unless they exist.
+ * Writes Pulumi.yaml and the program, unless they exist. An existing project gets an owner, without which `pulumi up` records no release.
  *
  * @returns messages for the user
  * @throws if one of them belongs to something else
@@ -25,7 +42,7 @@ const peers = ["pulumi", "kubernetes", "docker", "command"].map((name) => `@pulu
 export function writeProject(root: string): string[] {
   const workspace = { root, stateDir: join(root, ".quorum") };
   const refuseForeign = (file: string, program: string | undefined) => {
-    if (program !== undefined && /["']quorum\/stack["']/.test(readFileSync(program, "utf8"))) return;
+    if (program !== undefined && importsQuorum(program)) return;
     throw new Error(
       `${file} exists, but does not use quorum/stack, and init overwrites nothing; call deploy() in your program (docs/start/install.md), or install quorum in a new directory deploy/`,
     );
@@ -35,7 +52,8 @@ export function writeProject(root: string): string[] {
       "Pulumi.yaml",
       attempt(() => programFile(workspace)),
     );
-    return [];
+    const hasOwner = valueAt(readProjectFile(workspace), ["config", ownerKey]) !== undefined;
+    return hasOwner ? [] : [writeOwner(workspace, newOwner(workspace))];
   }
   const manifest = join(nearestWith(root, ["package.json"]) ?? root, "package.json");
   const main = readJsonFile<{ type?: string }>(manifest)?.type === "module" ? "quorum.mjs" : "quorum.cjs";

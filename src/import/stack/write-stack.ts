@@ -14,6 +14,7 @@ import type { Todo } from "../project/todos.ts";
 import type { Translation } from "../translate/translate.ts";
 import { type ClusterChoice, isOnThisMachine, withCluster } from "./cluster-choice.ts";
 import { withDigests } from "./digests.ts";
+import { isForeignStackFile, withForeignKeys } from "./foreign-stack-file.ts";
 import { withFreePorts } from "./free-ports.ts";
 import { copiedHistories, keepEnvOutOfBuilds, keepOutOfBuilds } from "./ignore-files.ts";
 import { missingValues } from "./local-env.ts";
@@ -78,7 +79,9 @@ export async function writeStack(
   ];
   todos.push(...ofImages.map((text) => ({ service: undefined, text })));
   const text = stackText([`yaml-language-server: $schema=${schemaPath()}`], sections, todos);
-  writeFileSync(stackFile(workspace, { stack }), text, { flag: "wx" });
+  const file = stackFile(workspace, { stack });
+  if (isForeignStackFile(file)) writeFileSync(file, withForeignKeys(text, file));
+  else writeFileSync(file, text, { flag: "wx" });
   const ofBuilds =
     created.length === 0 ? [] : [`created for the builds, to commit with the stack file: ${list(created)}`];
   for (const line of [...notes, ...ofBuilds, ...ignored, ...saved]) say(line);
