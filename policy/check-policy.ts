@@ -29,6 +29,10 @@ export interface PolicyReport {
   /** Names of the rules that were evaluated. */
   readonly rules: readonly string[];
   readonly objects: number;
+  /** What the checked objects lack of the program, and why. */
+  readonly note?: string;
+  /** Whether they are only those of the stack file. */
+  readonly isPartial?: boolean;
   readonly violations: readonly Violation[];
   /** Warnings about secrets in the stack file and alerts that reach no one; no rule blocks a stack for it. @default nothing */
   readonly warnings?: readonly string[];

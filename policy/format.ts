@@ -12,7 +12,8 @@ export function policySummary(report: PolicyReport): string {
     ...(violations.length > mandatory ? [`${violations.length - mandatory} advisory`] : []),
     `${count(used.length, "exception")} with a reason (${count(passed, "finding")})`,
   ];
-  return `policy: ${count(rules.length, "rule")}, ${count(objects, "object")}: ${counts.join(", ")}`;
+  const subject = report.isPartial === true ? "policy of the stack file alone" : "policy";
+  return `${subject}: ${count(rules.length, "rule")}, ${count(objects, "object")}: ${counts.join(", ")}`;
 }
 
 /** A finding in one line: `probes: Deployment apps/web: spec.… is missing, but …; add one`. */
@@ -26,7 +27,7 @@ export function policyText(report: PolicyReport): string {
   const warnings = (report.warnings ?? []).map((warning) => `  warning    ${warning}`);
   const exceptions = report.exceptions.map(
     (exception) =>
-      `  exception  ${exception.rule}: ${aboutException(exception)}: ${stateOf(exception)}: ${exception.reason}`,
+      `  exception  ${exception.rule}: ${aboutException(exception)}: ${stateOf(exception, report)}: ${exception.reason}`,
   );
   return [policySummary(report), ...lines, ...warnings, ...exceptions].join("\n");
 }
@@ -39,12 +40,13 @@ export function policyMarkdown(report: PolicyReport): string {
     row(level, rule, object, `${key === "" ? "" : `\`${key}\` `}${text}`),
   );
   const passed = exceptions.map((exception) =>
-    row(exception.rule, aboutException(exception), stateOf(exception), exception.reason),
+    row(exception.rule, aboutException(exception), stateOf(exception, report), exception.reason),
   );
   return [
     `### Policy of stack ${stack}`,
     "",
     policySummary(report),
+    ...(report.note === undefined ? [] : ["", `> ${report.note}`]),
     ...(found.length === 0 ? [] : ["", "| level | rule | object | finding |", "| --- | --- | --- | --- |", ...found]),
     ...(warnings.length === 0 ? [] : ["", ...warnings.map((warning) => `- warning: ${warning}`)]),
     ...(passed.length === 0
@@ -59,10 +61,10 @@ function aboutException({ object, field }: Exception): string {
   return field === undefined ? object : `${object} ${field}`;
 }
 
-function stateOf({ own, ended, until, passed }: Exception): string {
+function stateOf({ own, ended, until, passed }: Exception, { isPartial }: PolicyReport): string {
   if (own) return `${count(passed.length, "finding")}, its part's own`;
   if (ended) return `ended on ${until?.slice(0, 10) ?? ""}; fix it, or set a later date with a reason`;
-  return passed.length === 0 ? "no violations, so remove it" : count(passed.length, "finding");
+  return passed.length === 0 && isPartial !== true ? "no violations, so remove it" : count(passed.length, "finding");
 }
 
 /** Escapes characters that would end a cell or a line. */

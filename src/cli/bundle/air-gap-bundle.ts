@@ -1,14 +1,13 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { ownRepository } from "../../plan/images/index.ts";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mapValues, parseJson } from "../../plan/util/index.ts";
 import type { Config } from "../../config/parse.ts";
-import { render } from "../../engine/session/render-program.ts";
+import { manifestFiles } from "../../engine/session/render-program.ts";
 import { sectionPrefix } from "../../config/stack-keys.ts";
 import type { PulumiConfig } from "../../engine/stack-file/read-stack.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";
-import { inTemporaryDirectory } from "../../system/files.ts";
+import { bundledObjects } from "./bundled-objects.ts";
 import { findImages, type ResolvedImage } from "./bundled-images.ts";
 import { checksums, layoutEntries, pushList, textEntry } from "./oci-layout.ts";
 import { bundledManifests, imagesOf, workloadList } from "./bundled-manifests.ts";
@@ -88,13 +87,7 @@ async function renderAtSite(
   const key = `${sectionPrefix}:images`;
   const images = parseJson(stack.values[key] ?? "{}", key) as Record<string, unknown>;
   const values = { ...stack.values, [key]: JSON.stringify(atSite(images, digests)) };
-  return inTemporaryDirectory(join(tmpdir(), "quorum-bundle-"), async (directory) => {
-    await render({ config: { ...stack, values }, program, log }, directory);
-    const files = readdirSync(directory)
-      .filter((name) => name.endsWith(".yaml"))
-      .sort();
-    return new Map(files.map((name) => [name, readFileSync(join(directory, name), "utf8")]));
-  });
+  return manifestFiles(await bundledObjects({ config: { ...stack, values }, program, log }));
 }
 
 function readme(stack: string, secrets: readonly string[]): string {

@@ -3,7 +3,9 @@ import { systemNamespace } from "../../engine/inventory/inventory.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
 import { groupOf, identityOf, isClusterScoped, keyOf, type KubeObject } from "../../engine/runtime/objects.ts";
-import { renderObjects } from "../../engine/session/render-program.ts";
+import { renderForReview } from "../../engine/session/render-program.ts";
+import { workspace } from "../../engine/stack-file/load-stack.ts";
+import { programFile } from "../../program/project/entry-point.ts";
 import { ciAccountObjects, type CiPurpose } from "../../plan/security/index.ts";
 import { contentHash, list, listOf, mapOf, parseJson, valueAt } from "../../plan/util/index.ts";
 import { writePrivate } from "../../system/files.ts";
@@ -87,8 +89,11 @@ async function reachOf(
   run: Run,
   kubectl: Kubectl,
 ): Promise<Pick<Parameters<typeof ciAccountObjects>[0], "namespaces" | "resources">> {
-  const session = { ...(await openSession(run, "available")), log: () => undefined };
-  const objects = (await renderObjects(session)).map(({ object }) => object);
+  const { config } = await openSession(run, "available");
+  const rendered = await renderForReview({ config, program: programFile(workspace), log: () => undefined });
+  if (rendered.isPartial === true)
+    run.log(`warning: the account may lack rights for the program's own objects: ${rendered.note ?? ""}`);
+  const objects = rendered.objects.map(({ object }) => object);
   const own = objects.flatMap(({ kind, metadata }) => (kind === "Namespace" ? metadata.name : []));
   const isOutside = (object: KubeObject) =>
     object.kind !== "Namespace" && (isClusterScoped(object) || !own.includes(object.metadata.namespace ?? ""));

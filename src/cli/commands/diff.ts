@@ -70,7 +70,11 @@ export async function diff(argv: string[]): Promise<number> {
       policies: policyFacts(changes),
       alerts: alertFacts(before.render, head),
       controlPlane: before.controlPlane,
-      notes: [...before.notes, ...(hasSecrets ? ["The values of secrets are not compared."] : [])],
+      notes: [
+        ...before.notes,
+        ...renderNotes(before.render, head),
+        ...(hasSecrets ? ["The values of secrets are not compared."] : []),
+      ],
     };
     const text = diffMarkdown(report);
     if (options.out === undefined) printLine(text.trimEnd().replaceAll(/(?<=^- )[+~±-] .*/gm, paintChange));
@@ -79,6 +83,15 @@ export async function diff(argv: string[]): Promise<number> {
     const same = changes.length === 0 && images.length === 0 && before.controlPlane.summary === undefined;
     return options.exitCode === true && !same ? differenceExitCode : 0;
   });
+}
+
+/** What the two renders lack of their programs. */
+function renderNotes(base: Rendered, head: Rendered): string[] {
+  const sides = base.note === head.note ? { "both revisions": head } : { "the base": base, "the new revision": head };
+  const notes = Object.entries(sides).flatMap(([side, { note }]) => (note === undefined ? [] : `In ${side}, ${note}.`));
+  if (base === emptyRender || (base.isPartial === true) === (head.isPartial === true)) return notes;
+  const shown = head.isPartial === true ? "removed" : "added";
+  return [...notes, `What comes from the program is therefore shown as ${shown}, even if it has not changed.`];
 }
 
 interface Base {

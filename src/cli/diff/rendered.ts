@@ -7,7 +7,7 @@ import { renderMarker, type RenderMarker } from "../../engine/session/render-pro
 import { layers, layoutVersion, withoutDeliveryAnnotations } from "../../plan/delivery/index.ts";
 
 /** A stack as `render` wrote it. */
-export interface Rendered {
+export interface Rendered extends Pick<RenderMarker, "note" | "isPartial"> {
   readonly objects: ReadonlyMap<string, KubeObject>;
   /** Keys of objects that stay in the cluster when they are removed from the program. */
   readonly kept: ReadonlySet<string>;
@@ -33,7 +33,11 @@ export function readRendered(directory: string, option: string): Rendered {
     if (objects.has(key)) throw new Error(`${option}: ${describe(identityOf(object))} is duplicated`);
     objects.set(key, object);
   }
-  return { objects, kept: new Set([...(marker.protected ?? []), ...(marker.retained ?? [])]) };
+  return {
+    objects,
+    kept: new Set([...(marker.protected ?? []), ...(marker.retained ?? [])]),
+    ...(typeof marker.note === "string" && { note: marker.note.slice(0, 1000), isPartial: marker.isPartial === true }),
+  };
 }
 
 /** A symbolic link could point to any file of this machine, and an error would show its content. */

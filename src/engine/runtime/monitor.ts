@@ -33,8 +33,8 @@ export interface MonitorSettings {
   readonly skip?: Skip | undefined;
 }
 
-/** Receives the name of a skipped resource or call, such as `"network" (aws:ec2/vpc:Vpc)`. */
-export type Skip = (what: string) => void;
+/** Receives the name of a skipped resource or call, such as `"network" (aws:ec2/vpc:Vpc)`, and whether it only reads. */
+export type Skip = (what: string, isLookup?: boolean) => void;
 
 type Callback<T> = (error: Error | null, response?: T) => void;
 
@@ -130,7 +130,7 @@ export class DirectMonitor {
     const what = `the program uses the parameterized package ${name}`;
     const response = new resourceProto.RegisterPackageResponse();
     response.setRef(name);
-    void this.#skip({ what, fix: "use a regular package", name: `package ${name}`, response }, callback);
+    void this.#skip({ what, fix: "use a regular package", name: `package ${name}`, response }, callback, false);
   }
 
   async #respond<T>(work: () => Promise<T>, callback: Callback<T>): Promise<void> {
@@ -145,14 +145,14 @@ export class DirectMonitor {
     }
   }
 
-  #skip({ what, fix, name, response }: CliOnlyRequest, callback: Callback<unknown>): Promise<void> {
+  #skip({ what, fix, name, response }: CliOnlyRequest, callback: Callback<unknown>, isLookup = true): Promise<void> {
     const { skip } = this.#settings;
     return this.#respond(() => {
       if (skip === undefined)
         throw new Error(
           `${what}, which the direct engine does not support; ${fix}, or use the Pulumi CLI (--engine cli)`,
         );
-      skip(name);
+      skip(name, isLookup);
       return Promise.resolve(response);
     }, callback);
   }

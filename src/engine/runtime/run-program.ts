@@ -1,3 +1,4 @@
+import { createRequire } from "node:module";
 import { runtime } from "@pulumi/pulumi";
 import { withRunner } from "../../config/runner.ts";
 import type { PulumiConfig } from "../stack-file/read-stack.ts";
@@ -25,7 +26,7 @@ export async function runProgram(run: ProgramRun): Promise<void> {
   runtime.setMockOptions(run.monitor, project, stack, run.preview, "organization");
   runtime.setAllConfig(withRunner("direct", { ...values }), [...secretKeys]);
   const stray = strayRejections();
-  const endCapture = captureProgramOutput(run.log ?? (() => undefined));
+  const endCapture = captureProgramOutput((line) => (isAbandoned() ? undefined : run.log?.(line)));
   const program = async () => {
     const { program: main } = run;
     const load = typeof main === "string" ? () => loadProgram(main) : main;
@@ -51,6 +52,30 @@ export async function runProgram(run: ProgramRun): Promise<void> {
   stray.stop();
 }
 
+/** The SDK declares no types for its state, which includes the monitor. */
+const { getStore, withLocalStorage } = createRequire(import.meta.url)("@pulumi/pulumi/runtime/state") as {
+  readonly getStore: () => object;
+  readonly withLocalStorage: <Result>(work: () => Result) => Result;
+};
+const abandoned = new WeakSet<object>();
+const isAbandoned = (): boolean => abandoned.has(getStore());
+
+/** Gives a run its own state of the SDK. A failed program's promises go on, and their resources and errors must not reach the next run. */
+export function isolated<Result>(run: () => Promise<Result>): Promise<Result> {
+  return withLocalStorage(() =>
+    run().catch((error: unknown) => {
+      abandoned.add(getStore());
+      process.off("unhandledRejection", ignoreAbandoned).on("unhandledRejection", ignoreAbandoned);
+      throw error;
+    }),
+  );
+}
+
+/** Any other rejection ends the process, as it would without this listener. */
+function ignoreAbandoned(error: unknown): void {
+  if (!isAbandoned() && process.listenerCount("unhandledRejection") === 1) throw error;
+}
+
 /** gRPC's code for a cancelled call: such an error only follows one that the monitor has already reported. */
 const cancelled = 1;
 const echoMilliseconds = 1000;
@@ -66,7 +91,7 @@ function strayRejections(): { first: Promise<never>; stop: () => void; stopLater
   });
   first.catch(() => undefined);
   const listener = (error: unknown) => {
-    if ((error as { code?: unknown } | undefined)?.code !== cancelled) report(error);
+    if (!isAbandoned() && (error as { code?: unknown } | undefined)?.code !== cancelled) report(error);
   };
   process.on("unhandledRejection", listener);
   const stop = () => void process.removeListener("unhandledRejection", listener);

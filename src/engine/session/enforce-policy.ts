@@ -6,7 +6,7 @@ import { policySummary, violationLine } from "../../../policy/format.ts";
 import { isFromManifest } from "../../../policy/read-object.ts";
 import type { PolicyResource } from "../../../policy/rule-types.ts";
 import { type DesiredObject, type KubeObject, secretsOf } from "../runtime/objects.ts";
-import { renderObjects } from "./render-program.ts";
+import { renderForReview } from "./render-program.ts";
 import { ExitError } from "../../system/errors.ts";
 import { type Stack, workspace } from "../stack-file/load-stack.ts";
 import { programFile } from "../../program/project/entry-point.ts";
@@ -59,8 +59,12 @@ function asRendered(desired: DesiredObject): KubeObject | undefined {
  */
 export async function evaluateRender(stack: Stack, log: (line: string) => void): Promise<PolicyReport> {
   const config = stack.config();
-  const objects = await renderObjects({ config: stack.values(), program: programFile(workspace), log });
-  return evaluatePolicies(config, stack.name, objects);
+  const { objects, ...limits } = await renderForReview({
+    config: stack.values(),
+    program: programFile(workspace),
+    log,
+  });
+  return { ...evaluatePolicies(config, stack.name, objects), ...limits };
 }
 
 /**

@@ -1,11 +1,12 @@
-import { count, list, mapValues } from "../../plan/util/index.ts";
+import { count, mapValues } from "../../plan/util/index.ts";
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { offline } from "../../config/offline.ts";
+import { asPartial } from "../../config/runner.ts";
 import { sectionPrefix } from "../../config/stack-keys.ts";
 import { zeroDigest } from "../../plan/images/index.ts";
 import { toManifest } from "../runtime/manifest.ts";
-import type { ResourceProviders } from "../runtime/monitor.ts";
+import type { ResourceProviders, Skip } from "../runtime/monitor.ts";
 import { describe, type DesiredObject, identityOf } from "../runtime/objects.ts";
 import { collectObjects } from "../runtime/collect-objects.ts";
 import { hasUnknown, unknown } from "../runtime/registration.ts";
@@ -13,6 +14,7 @@ import { evaluateWith, type Session } from "./session.ts";
 import { planWaves } from "../runtime/waves.ts";
 import { withoutTag } from "../images/image-job.ts";
 import { readJsonFile } from "../../system/files.ts";
+import { lookupNote, NeedsPulumi, runWithoutPulumi, someNames } from "./without-pulumi.ts";
 
 /** Lists the files of a render, so that the next one knows which it owns. Not .json: kubectl would apply it with the rest. */
 export const renderMarker = ".quorum-render";
@@ -27,6 +29,10 @@ export interface RenderMarker {
   readonly tool?: string;
   /** Only set in a render for review. */
   readonly files?: readonly string[];
+  /** What such a render lacks of the program, and why. */
+  readonly note?: string;
+  /** Whether it has only the stack file. */
+  readonly isPartial?: boolean;
 }
 
 export const readRenderMarker = (directory: string) => readJsonFile<RenderMarker>(join(directory, renderMarker));
@@ -42,20 +48,56 @@ export async function render(session: Pick<Session, "config" | "program" | "log"
   const directory = resolve(out);
   const own = readRenderMarker(directory)?.files ?? [];
   refuseForeignFiles(directory, own);
-  const objects = await renderObjects(session);
-  const width = Math.max(3, String(objects.length).length);
-  const files = new Map(
-    objects.map((desired, index) => [fileName(desired, String(index + 1).padStart(width, "0")), desired]),
-  );
+  const { objects, ...limits } = await renderForReview(session);
+  const files = manifestFiles(objects);
   mkdirSync(directory, { recursive: true });
   for (const stale of own) if (!files.has(stale)) rmSync(join(directory, stale), { force: true });
   writeFileSync(
     join(directory, renderMarker),
-    `${JSON.stringify({ stack: session.config.stack, files: [...files.keys()], ...keptOf(objects) }, null, 2)}\n`,
+    `${JSON.stringify({ stack: session.config.stack, files: [...files.keys()], ...keptOf(objects), ...limits }, null, 2)}\n`,
   );
-  for (const [name, desired] of files) writeFileSync(join(directory, name), toManifest(withPlaceholders(desired)));
+  for (const [name, text] of files) writeFileSync(join(directory, name), text);
   session.log(`${count(objects.length, "object")} rendered to ${out}`);
   return objects.filter(placeholderFinder(session.config.secretKeys)).length;
+}
+
+/** The manifests by their file names, which are numbered in the objects' order. */
+export function manifestFiles(objects: readonly DesiredObject[]): Map<string, string> {
+  const width = Math.max(3, String(objects.length).length);
+  return new Map(
+    objects.map((desired, index) => [
+      fileName(desired, String(index + 1).padStart(width, "0")),
+      toManifest(withPlaceholders(desired)),
+    ]),
+  );
+}
+
+/** The objects of the user's program, or of the stack file alone if that program needs Pulumi. They must not be deployed. */
+export async function renderForReview(
+  session: Pick<Session, "config" | "program" | "log">,
+): Promise<{ readonly objects: DesiredObject[] } & Pick<RenderMarker, "note" | "isPartial">> {
+  const said = new Set<string>();
+  const log = (line: string): void => {
+    said.add(line);
+    session.log(line);
+  };
+  const warn = (note: string): string => {
+    log(`warning: ${note}`);
+    return note;
+  };
+  try {
+    const { result, lookups } = await runWithoutPulumi(session, (skip) => renderObjects({ ...session, log }, skip));
+    return { objects: result, ...(lookups.length > 0 && { note: warn(lookupNote(lookups)) }) };
+  } catch (error) {
+    if (!(error instanceof NeedsPulumi)) throw error;
+    const note = warn(
+      `only the stack file is rendered, without the program's objects and its arguments of deploy(), as ${error.message}; npx quorum preview runs all of it with the Pulumi CLI`,
+    );
+    const { deploy } = await import("../../program/deploy.ts");
+    const logNew = (line: string): void => (said.has(line) ? undefined : log(line));
+    const objects = await renderObjects({ config: asPartial(session.config), program: () => deploy(), log: logNew });
+    return { objects, note, isPartial: true };
+  }
 }
 
 /** Finds objects with placeholders: a user's own string may contain `unset:` too. */
@@ -73,10 +115,16 @@ export function placeholderFinder(secretKeys: readonly string[]): (desired: Desi
 }
 
 /** The objects of a render in apply order, with `unknown` for values that only `up` can determine. Other resources are listed and omitted. */
-export async function renderObjects(session: Pick<Session, "config" | "program" | "log">): Promise<DesiredObject[]> {
+export async function renderObjects(
+  session: Pick<Session, "config" | "program" | "log">,
+  onSkip?: Skip,
+): Promise<DesiredObject[]> {
   const { stack } = session.config;
   const remaining: string[] = [];
-  const skip = (what: string) => void remaining.push(what);
+  const skip: Skip = (what, isLookup) => {
+    remaining.push(what);
+    onSkip?.(what, isLookup);
+  };
   const { resources } = await evaluateWith(
     { ...session, config: offline(session.config), skip },
     placeholderProviders,
@@ -87,14 +135,8 @@ export async function renderObjects(session: Pick<Session, "config" | "program" 
   return objects;
 }
 
-/** More names would drown out the command's own output. */
-const shownNames = 5;
-
-function skippedLine(remaining: readonly string[]): string {
-  const names = [...new Set(remaining)];
-  const more = names.length > shownNames ? [`${names.length - shownNames} more`] : [];
-  return `skipped, as only the Pulumi CLI can create it: ${list([...names.slice(0, shownNames), ...more])}`;
-}
+export const skippedLine = (names: readonly string[]): string =>
+  `skipped, as only the Pulumi CLI can create it: ${someNames(names)}`;
 
 /** Outputs for resources that are not created. */
 export const placeholderProviders: ResourceProviders = {

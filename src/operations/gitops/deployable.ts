@@ -26,6 +26,7 @@ import { toManifest } from "../../engine/runtime/manifest.ts";
 import type { DesiredObject } from "../../engine/runtime/objects.ts";
 import { collectObjects } from "../../engine/runtime/collect-objects.ts";
 import { evaluateWith } from "../../engine/session/session.ts";
+import { runToDeploy } from "../../engine/session/without-pulumi.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { enforce, evaluatePolicies } from "../../engine/session/enforce-policy.ts";
 import type { DeliveryTool } from "../../plan/enums/index.ts";
@@ -135,21 +136,22 @@ async function runStack(run: Run, config: Config, { tool, push }: Settings) {
   const secrets = isEncrypting(config.delivery.secrets) ? "required" : "placeholder";
   const { values, ...others } = stack.onThisMachine().values({ deliveryTool: tool, secrets });
   const images = new DeliveryImages(await openSession(run, "available"), push);
-  const omitted: string[] = [];
-  const skip = (what: string) => void omitted.push(what);
-  const { resources } = await evaluateWith(
-    { config: offline({ values, ...others }), program: programFile(workspace), log, skip },
-    { ...placeholderProviders, image: (resource) => images.make(resource) },
-    true,
-  );
-  const objects = collectObjects(resources, stack.name, skip);
+  const session = { config: offline({ values, ...others }), program: programFile(workspace), log };
+  const { result: objects, skipped } = await runToDeploy(session, async (skip) => {
+    const { resources } = await evaluateWith(
+      { ...session, skip },
+      { ...placeholderProviders, image: (resource) => images.make(resource) },
+      true,
+    );
+    return collectObjects(resources, stack.name, skip);
+  });
   return {
     objects,
     placeholders: new Placeholders(placeholderKeys(Object.values(values).map(parseValue))),
     isRecorded: recordOf(values) !== undefined,
     problems: [
       ...images.problems,
-      ...omitted.map(
+      ...skipped.map(
         (what) => `${what} can only be created by the Pulumi CLI; remove it, or deploy with npx quorum up`,
       ),
     ],

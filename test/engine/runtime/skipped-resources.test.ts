@@ -27,7 +27,10 @@ test("a render has the program's objects, and lists resources that only the Pulu
     },
   });
   const [left = "", ...more] = lines;
-  expect(more).toEqual([`1 object rendered to ${out}`]);
+  expect(more).toEqual([
+    expect.stringMatching(/^warning: only Pulumi can look up .*getRegion/),
+    `1 object rendered to ${out}`,
+  ]);
   expect(left).toMatch(/^skipped, as only the Pulumi CLI can create it: /);
   expect(left).toContain('"acme/network/prod" (pulumi:pulumi:StackReference)');
   expect(left).toMatch(/ and 1 more$/);
