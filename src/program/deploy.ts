@@ -4,6 +4,7 @@ import { isPartial } from "../config/runner.ts";
 import { addLineNumbers } from "../config/stack-lines.ts";
 import { describeFailure } from "../system/errors.ts";
 import { createApplications } from "./applications.ts";
+import { stopIfAsked } from "./arguments/stop-at-config.ts";
 import { analyzeCanaries } from "./canary.ts";
 import { createClusterRegistry } from "./cluster-registry.ts";
 import { loadWithRecord } from "./cluster/cluster-record.ts";
@@ -70,6 +71,7 @@ async function declareStack(options: DeployOptions, supervisor: Supervisor | und
   preparePlainPulumi(stack);
   if (isPulumiEngine() && pulumi.runtime.isDryRun()) await reportProgram(options);
   const { record, unplanned } = await mergeConfig(options);
+  await stopIfAsked(record);
   if (unplanned !== undefined) {
     await supervisor?.abort();
     return unplanned;

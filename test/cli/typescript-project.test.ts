@@ -105,11 +105,32 @@ test("diff says which revision lacks its program", async () => {
   expect(await diff(withValue("1"))).toMatch(/> In the base, only the stack file.*\n\n> .* shown as added/);
 });
 
+const withConfig = (config: string) => `export const outputs = deploy({ config: ${config} });`;
+const unknownConfig = withConfig(
+  '{ services: { web: { replicas: new pulumi.StackReference("sizes").getOutput("web") } } }',
+);
+
+test("policy enforces the rules that the config of deploy() makes mandatory", async () => {
+  const config =
+    '{ policy: { mandatory: ["backups"] }, services: { web: { volumes: { data: { mountPath: "/data", storageGiB: 1 } } } } }';
+  const { code, text } = await run("policy", withConfig(config));
+  expect([code, text]).toEqual([3, expect.stringMatching(/mandatory +backups/)]);
+});
+
+test("render names an unknown value of the config once", async () => {
+  const { code, text } = await run("render --out out", unknownConfig);
+  expect([code, text.match(/web\.replicas of deploy\(\) is only known/g)?.length], text).toEqual([0, 1]);
+});
+
+const isUnknown = /needs a complete render of stack live, but config\.services\.web\.replicas of deploy/;
 const incomplete = /needs a complete render of stack live, but index\.ts fails without aws:index:getZones/;
 test.each([
   ["render --for kubectl --out out", incomplete, failing],
   ["handover flux --yes", incomplete, failing],
   ["handover quorum --yes", incomplete, failing],
+  ["render --for kubectl --out out", isUnknown, unknownConfig],
+  ["handover flux --yes", isUnknown, unknownConfig],
+  ["bundle --out out", isUnknown, unknownConfig],
   ["bundle --out out", incomplete, failing],
   ["bundle --out out", /Deployment \S*web would lack a value .*getZones/, wrong],
   [

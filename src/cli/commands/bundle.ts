@@ -4,6 +4,7 @@ import { count, list } from "../../plan/util/index.ts";
 import { printLine } from "../../system/output.ts";
 import { programFile } from "../../program/project/entry-point.ts";
 import { requireOutsideRegistry } from "../../plan/images/index.ts";
+import { withRenderedConfig } from "../../operations/stack/rendered-config.ts";
 import { createRun } from "../create-run.ts";
 
 /** `npx quorum bundle`: a stack, its images included, as one file for an air-gapped cluster. */
@@ -13,7 +14,7 @@ export async function bundle(argv: string[]): Promise<number> {
   if (out === undefined) throw new Error("bundle needs --out FILE, the output file, such as dev.tar");
   const { createBundle } = await import("../bundle/air-gap-bundle.ts");
   const { writeTar } = await import("../bundle/write-tar.ts");
-  const stack = createRun(options).stack.onThisMachine();
+  const stack = (await withRenderedConfig(createRun(options), "deployment")).stack.onThisMachine();
   const config = stack.config();
   requireOutsideRegistry(config.images, "bundle");
   const { entries, images, secrets } = await createBundle({

@@ -8,7 +8,8 @@ import { dataChanges } from "../../plan/workloads/index.ts";
 import { refuseChanges, refusedOf } from "../../engine/inventory/data-guards.ts";
 import { readTextFile } from "../../config/text-file.ts";
 import { attempt, list, parseYaml, stringsIn } from "../../plan/util/index.ts";
-import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
+import { render } from "../../engine/session/render-program.ts";
+import { loadStack, type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { runProcess } from "../../system/process.ts";
 import { type Checkout, linkOutside, withRevision } from "../diff/base.ts";
@@ -19,11 +20,12 @@ import { controlPlaneReport } from "../diff/control-plane-report.ts";
 import { type ControlPlaneReport, diffMarkdown } from "../diff/markdown.ts";
 import { emptyRender, readRendered, type Rendered } from "../diff/rendered.ts";
 import { alertFacts, imageFacts, policyFacts, routeFacts } from "../diff/topics.ts";
-import { readStack, readStackSource } from "../../engine/stack-file/read-stack.ts";
+import { readStackSource } from "../../engine/stack-file/read-stack.ts";
 import { inTemporaryDirectory } from "../../system/files.ts";
 import { printLine, printToStderr } from "../../system/output.ts";
 import { programFile } from "../../program/project/entry-point.ts";
 import { paintChange } from "../../system/terminal.ts";
+import { withRenderedConfig } from "../../operations/stack/rendered-config.ts";
 import { createRun } from "../create-run.ts";
 
 /** Exit code of --exit-code if there is a difference; 1 means failure for every command. */
@@ -42,14 +44,16 @@ export async function diff(argv: string[]): Promise<number> {
     throw new Error("diff needs --base REV, the revision to compare with, or --base-dir DIR, a render of it");
   if (headDir !== undefined && options.configFile === undefined)
     throw new Error("--head-dir has only manifests; set the stack file of that render with --config-file");
-  const config = createRun(options).stack.config();
-  const { stack, configFile } = options;
-  const { values, secretKeys } = readStack(workspace, { stack, configFile, secrets: "placeholder" });
+  const run = createRun(options);
+  const { stack } = headDir === undefined ? await withRenderedConfig(run, "review") : run;
+  const config = stack.config();
+  const { values, secretKeys } = stack.values();
   const hasSecrets = secretKeys.length > 0;
   return inTemporaryDirectory(join(tmpdir(), "quorum-diff-"), async (directory) => {
-    const before = await readBase(options, config, directory);
+    // The base's settings are read without its program, so those of this checkout are too.
+    const before = await readBase(options, attempt(() => run.stack.config()) ?? config, directory);
     const head =
-      headDir === undefined ? await renderHead(options, join(directory, "head")) : readRendered(headDir, "--head-dir");
+      headDir === undefined ? await renderHead(stack, join(directory, "head")) : readRendered(headDir, "--head-dir");
     const changes = compareRenders(before.render, head);
     const images = [...before.builds, ...imageFacts(before.render, head)];
     const data = dataChanges({
@@ -73,6 +77,9 @@ export async function diff(argv: string[]): Promise<number> {
       notes: [
         ...before.notes,
         ...renderNotes(before.render, head),
+        ...(stack.options.source.program === undefined
+          ? []
+          : ["Hosts and builds in the config of deploy() are not compared."]),
         ...(hasSecrets ? ["The values of secrets are not compared."] : []),
       ],
     };
@@ -162,10 +169,8 @@ async function settingsOf(
   return { controlPlane: controlPlaneReport(before, head), ...compared };
 }
 
-async function renderHead({ stack, configFile }: Options, out: string): Promise<Rendered> {
-  const { render } = await import("../../engine/session/render-program.ts");
-  const config = readStack(workspace, { stack, configFile, secrets: "placeholder" });
-  await render({ config, program: programFile(workspace), log: printToStderr }, out);
+async function renderHead(stack: Stack, out: string): Promise<Rendered> {
+  await render({ config: stack.values(), program: programFile(workspace), log: printToStderr }, out);
   return readRendered(out, "head");
 }
 

@@ -1,4 +1,5 @@
 import type { ExpectedSecret } from "../../plan/delivery/index.ts";
+import { render as renderProgram } from "../../engine/session/render-program.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { toolCluster } from "../../local/tool-clusters.ts";
 import { type Options, readOptions } from "../options/options.ts";
@@ -6,6 +7,7 @@ import { count } from "../../plan/util/index.ts";
 import { printToStderr } from "../../system/output.ts";
 import type { Run } from "../../operations/stack/run.ts";
 import { programFile } from "../../program/project/entry-point.ts";
+import { withRenderedConfig } from "../../operations/stack/rendered-config.ts";
 import { createRun } from "../create-run.ts";
 
 /** `npx quorum render`: the stack as manifests, to review or to apply. */
@@ -14,7 +16,7 @@ export async function render(argv: string[]): Promise<number> {
   const { out, push, check } = options;
   if (out === undefined) throw new Error("render needs --out DIR, the output directory");
   if (options.deliveryTool !== undefined || push === true || check === true) return deliver(options, out);
-  await review(createRun(options), out, options.context);
+  await review(await withRenderedConfig(createRun(options), "review"), out, options.context);
   return 0;
 }
 
@@ -23,8 +25,7 @@ async function review({ stack, log }: Run, out: string, context: string | undefi
   // As in `up`, the nodes of a tool's cluster do not pull from the local mirror.
   const isOfTool = context !== undefined && toolCluster(context, {}) !== undefined;
   const config = (isOfTool ? stack.with({ localRegistryRuns: false }) : stack).values();
-  const { render } = await import("../../engine/session/render-program.ts");
-  const withPlaceholders = await render({ config, program: programFile(workspace), log }, out);
+  const withPlaceholders = await renderProgram({ config, program: programFile(workspace), log }, out);
   if (withPlaceholders > 0)
     printToStderr(
       `warning: do not apply these manifests: ${count(withPlaceholders, "object")} with placeholders (unset:… or sha256:000…) for secrets or image digests; deploy with npx quorum up, or render with --for`,
@@ -34,7 +35,7 @@ async function review({ stack, log }: Run, out: string, context: string | undefi
 async function deliver(options: Options, out: string): Promise<number> {
   const { push = false, check = false } = options;
   if (push && check) throw new Error("--check writes nothing, so it cannot be used with --push; remove one of them");
-  const run = createRun(options);
+  const run = await withRenderedConfig(createRun(options), "deployment");
   const { stack, log } = run;
   const tool = options.deliveryTool ?? stack.config().delivery.tool;
   if (tool === undefined)

@@ -27,6 +27,7 @@ import { count } from "../../plan/util/index.ts";
 import { type Deployable, renderDeployable } from "./deployable.ts";
 import { refuseEntries } from "./entries.ts";
 import { firstSyncLines } from "./first-sync.ts";
+import { withRenderedConfig } from "../stack/rendered-config.ts";
 import { programFile } from "../../program/project/entry-point.ts";
 
 /** Options and callbacks of a handover. */
@@ -51,10 +52,11 @@ interface Present {
 export async function handOverTo(run: Run, tool: DeliveryTool, settings: HandOverSettings): Promise<void> {
   const { options, log } = run;
   const { show, confirm, release } = settings;
-  const deployable = await renderDeployable(
-    { ...run, log: () => undefined },
-    { tool, push: false, out: workspace.root },
-  );
+  const deployable = await renderDeployable(await withRenderedConfig({ ...run, log: () => undefined }, "deployment"), {
+    tool,
+    push: false,
+    out: workspace.root,
+  });
   const { kubectl } = await openStackCluster(run.stack);
   const present = await findPresent(run, kubectl, desiredOf(deployable));
   refuseUnfinishedRestores(present.objects);

@@ -14,17 +14,17 @@ import { argumentName, type ResolvedConfig, withoutPrefix } from "./resolve-conf
 export const unknownLine = (paths: readonly ValuePath[]): string =>
   `${list(paths.map(argumentName))} of deploy() ${paths.length === 1 ? "is" : "are"} only known during pulumi up`;
 
-let listener: ((line: string) => void) | undefined;
+let listener: ((paths: readonly ValuePath[]) => void) | undefined;
 
-/** Until it is disposed, a render calls `listen` in place of its warning about unknown values. If that throws, the render fails. */
-export function onUnknownConfig(listen: (line: string) => void): Disposable {
+/** Until it is disposed, a render calls `listen` in place of its warning about unknown values. */
+export function onUnknownConfig(listen: (paths: readonly ValuePath[]) => void): Disposable {
   listener = listen;
   return { [Symbol.dispose]: () => void (listener = undefined) };
 }
 
 /** The record for a render, whose command has already merged the values of the last deployment. */
 export function fillForRender({ sections, secrets, unknown }: ResolvedConfig): ProgramRecord {
-  if (listener !== undefined) listener(unknownLine(unknown));
+  if (listener !== undefined) listener(unknown);
   else void pulumi.log.warn(`${unknownLine(unknown)}, so this render has what was last deployed, or leaves that out`);
   return { sections: withPlaceholders(sections, unknown), secrets };
 }
