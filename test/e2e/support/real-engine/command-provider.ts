@@ -1,20 +1,29 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Provider } from "@pulumi/pulumi/provider/provider.js";
 import server from "@pulumi/pulumi/provider/server.js";
-import { type HostAddress, Ssh } from "../../../../src/engine/hosts/ssh.ts";
+import { type HostAddress, HostUnreachable, Ssh } from "../../../../src/engine/hosts/ssh.ts";
 import { workspace } from "../../../../src/engine/stack-file/load-stack.ts";
 import { shellQuote } from "../../../../src/plan/util/index.ts";
 import { decode } from "../../../../src/engine/runtime/wire-format.ts";
-import { runProcess } from "../../../../src/system/process.ts";
+import { pause, type ProcessResult, runProcess } from "../../../../src/system/process.ts";
 
-/** Stands in for Pulumi's command provider: it runs commands here or by SSH, and again if any input has changed. */
+type Connection = HostAddress & { readonly dialErrorLimit: number };
+
+/**
+ * Stands in for Pulumi's command provider: it runs commands here or by SSH, and again if any input has changed. As in the real one, an error
+ * has the whole command and both streams, whatever `logging` says.
+ */
 interface Command {
-  readonly connection?: HostAddress;
+  readonly connection?: Connection;
+  readonly addPreviousOutputInEnv?: boolean;
   readonly environment?: Record<string, string>;
   readonly create: string;
   readonly update?: string;
+  readonly delete?: string;
   readonly stdin?: string;
   readonly triggers?: readonly unknown[];
+  readonly stdout?: string;
+  readonly stderr?: string;
 }
 
 type Properties = Record<string, unknown>;
@@ -22,22 +31,38 @@ type Properties = Record<string, unknown>;
 const plain = (properties: Properties) => decode(properties, [], []) as Command;
 const marker = "command-provider";
 
-async function run(inputs: Properties, which: "create" | "update"): Promise<Properties> {
-  const { connection, environment = {}, stdin = "", create, [which]: script = create } = plain(inputs);
-  if (connection === undefined) {
-    const { code, stdout, stderr } = await runProcess("/bin/sh", ["-c", script], { env: environment });
-    if (code !== 0) throw new Error(stderr);
-    return { ...inputs, stdout: stdout.replace(/\n$/, ""), stderr };
+/** The real provider pauses for up to 5 s between two logins. A test that counts them can shorten that. */
+const longestPause = Number(process.env["QUORUM_TEST_DIAL_MILLISECONDS"] ?? 5000);
+
+/** Repeats a login that has failed for any reason. Without a private key, only the agent is asked. */
+async function runRemotely(connection: Connection, script: string, stdin: string): Promise<ProcessResult> {
+  const whole = `echo ${marker}\nbash <(printf %s ${shellQuote(script)}) < <(printf %s ${shellQuote(stdin)})`;
+  using ssh = new Ssh(workspace);
+  for (let failures = 0; ; failures++) {
+    try {
+      if (connection.privateKey === undefined && !(await ssh.acceptsAgent(connection)))
+        throw new HostUnreachable("ssh: no login with the keys of the agent");
+      return await ssh.run(connection, whole, marker);
+    } catch (error) {
+      if (!(error instanceof HostUnreachable)) throw error;
+      if (failures >= connection.dialErrorLimit)
+        throw new Error(`after ${failures} failed attempts: ${error.message}`, { cause: error });
+      await pause(Math.min(150 * 1.5 ** failures, longestPause));
+    }
   }
-  const ssh = new Ssh(workspace);
-  try {
-    const whole = `echo ${marker}\nbash <(printf %s ${shellQuote(script)}) < <(printf %s ${shellQuote(stdin)})`;
-    const { code, stdout, stderr } = await ssh.run(connection, whole, marker);
-    if (code !== 0) throw new Error(stderr);
-    return { ...inputs, stdout: stdout.replace(/\n$/, ""), stderr };
-  } finally {
-    ssh[Symbol.dispose]();
-  }
+}
+
+async function run(inputs: Properties, last?: Command): Promise<Properties> {
+  const { connection, environment = {}, stdin = "", create, update = create, addPreviousOutputInEnv } = plain(inputs);
+  const script = last === undefined ? create : update;
+  // A stock sshd refuses the variables with the last output.
+  if (connection !== undefined && addPreviousOutputInEnv !== false && (last?.stdout || last?.stderr))
+    console.error("warning: PULUMI_COMMAND_STDOUT cannot be set without AcceptEnv");
+  const { code, stdout, stderr } = await (connection === undefined
+    ? runProcess("/bin/sh", ["-c", script], { env: environment })
+    : runRemotely(connection, script, stdin));
+  if (code !== 0) throw new Error(`exited with status ${code}: running ${JSON.stringify(script)}:\n${stdout}${stderr}`);
+  return { ...inputs, stdout: stdout.replace(/\n$/, ""), stderr };
 }
 
 const inputsOf = (properties: Properties) => ({ ...plain(properties), stdout: undefined, stderr: undefined });
@@ -49,8 +74,11 @@ const provider: Provider = {
       changes: !isDeepStrictEqual(inputsOf(olds), inputsOf(news)),
       replaces: isDeepStrictEqual(plain(olds).triggers, plain(news).triggers) ? [] : ["triggers"],
     }),
-  create: async (urn, inputs: Properties) => ({ id: urn, outs: await run(inputs, "create") }),
-  update: async (_id, _urn, _olds, news: Properties) => ({ outs: await run(news, "update") }),
+  create: async (urn, inputs: Properties) => ({ id: urn, outs: await run(inputs) }),
+  update: async (_id, _urn, olds: Properties, news: Properties) => ({ outs: await run(news, plain(olds)) }),
+  delete: async (_id, _urn, olds: Properties) => {
+    if (plain(olds).delete !== undefined) await run({ ...olds, create: olds["delete"] });
+  },
 };
 
 await server.main(provider, process.argv.slice(2));

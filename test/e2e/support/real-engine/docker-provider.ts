@@ -1,9 +1,11 @@
-import { resolve } from "node:path";
+import { createHash } from "node:crypto";
+import { lstatSync, readdirSync, readFileSync, realpathSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { Provider } from "@pulumi/pulumi/provider/provider.js";
 import server from "@pulumi/pulumi/provider/server.js";
-import { contextHash } from "../../../../components/image/context-hash.ts";
-import { run } from "../../../../src/system/run.ts";
+import { ignoreRules } from "../../../../components/image/ignore-rules.ts";
+import { run, tryRun } from "../../../../src/system/run.ts";
 import { decode } from "../../../../src/engine/runtime/wire-format.ts";
 
 /**
@@ -31,10 +33,33 @@ function imageOf(properties: Properties): Image {
   return { imageName, skipPush, build };
 }
 
+/**
+ * The real provider needs a daemon for every operation, and ignores Docker's contexts. Without DOCKER_HOST, it tries three default sockets,
+ * which this one takes as absent.
+ */
+async function connect(): Promise<void> {
+  if (!process.env["DOCKER_HOST"] || (await tryRun("docker", ["version"])).code !== 0)
+    throw new Error("failed to connect to any docker daemon");
+}
+
+/** The real hash has all permission bits of each file, and the resolved target of each link, which must exist. */
 function withContextDigest(inputs: Properties): Properties {
-  const { context, dockerfile, platform } = imageOf(inputs).build;
-  const files = { context: resolve(context), dockerfile: resolve(dockerfile), platform, args: {} };
-  return { ...inputs, build: { ...(inputs["build"] as Properties), contextDigest: contextHash(files) } };
+  const { context, dockerfile } = imageOf(inputs).build;
+  const rules = ignoreRules(resolve(context), resolve(dockerfile));
+  const hash = createHash("sha256").update(readFileSync(dockerfile));
+  const add = (directory: string): void => {
+    for (const name of readdirSync(join(context, directory)).sort()) {
+      const [path, full] = [join(directory, name), join(context, directory, name)];
+      const stat = lstatSync(full);
+      if (stat.isDirectory() && !rules.prunes(path)) add(path);
+      if (stat.isDirectory() || rules.ignores(path)) continue;
+      hash.update(`${path}\0${stat.mode}\0`);
+      if (stat.isSymbolicLink()) hash.update(realpathSync(full).replace(process.cwd(), ""));
+      if (stat.isFile()) hash.update(readFileSync(full));
+    }
+  };
+  add("");
+  return { ...inputs, build: { ...(inputs["build"] as Properties), contextDigest: hash.digest("hex") } };
 }
 
 async function buildAndPush(inputs: Properties): Promise<Properties> {
@@ -53,7 +78,9 @@ async function buildAndPush(inputs: Properties): Promise<Properties> {
 
 const provider: Provider = {
   version: "5.2.0",
-  check: (_urn, _olds, news: Properties) => Promise.resolve({ inputs: withContextDigest(news) }),
+  check: (_urn, _olds, news: Properties) => connect().then(() => ({ inputs: withContextDigest(news) })),
+  read: (id, _urn, props: Properties) => connect().then(() => ({ id, props })),
+  delete: connect,
   diff: (_id, _urn, olds: Properties, news: Properties) =>
     Promise.resolve({ changes: !isDeepStrictEqual(imageOf(olds), imageOf(news)) }),
   create: async (urn, inputs: Properties) => ({ id: urn, outs: await buildAndPush(inputs) }),

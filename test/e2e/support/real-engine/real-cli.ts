@@ -6,6 +6,7 @@ import { binaryPath, ensurePart } from "../../../../src/local/toolchain/programs
 import { type ProcessResult, runProcess } from "../../../../src/system/process.ts";
 import { cacheDir, ensureDir, stateDir } from "../../../../src/system/paths.ts";
 import { fetchFromCondaForge } from "../../../../src/local/toolchain/conda-forge.ts";
+import { ownDockerHost } from "../../../../src/local/tools.ts";
 
 /** Pulumi's Kubernetes provider from its Go module, or the stand-in with the rules of newer releases. */
 export type KubernetesProvider = "real" | "stand-in";
@@ -47,8 +48,10 @@ export class RealCli {
     this.#isPackaged = release === "packaged";
     this.#install("pulumi", `"${this.#isPackaged ? packagedCli : binaryPath("pulumi", "pulumi")}"`);
     this.#install("pulumi-language-nodejs", nodeScript("language-host.ts"));
-    for (const name of ["command", "docker"])
-      this.#install(`pulumi-resource-${name}`, nodeScript(`${name}-provider.ts`));
+    this.#install("pulumi-resource-command", nodeScript("command-provider.ts"));
+    // The daemon that quorum starts for the tests takes the place of the provider's default sockets.
+    const daemon = `DOCKER_HOST="\${DOCKER_HOST:-${ownDockerHost}}"`;
+    this.#install("pulumi-resource-docker", `env ${daemon} ${nodeScript("docker-provider.ts")}`);
     const sdk = (module: string) => `"$(node -p 'require.resolve("@pulumi/pulumi/cmd/${module}")')"`;
     this.#install("pulumi-resource-pulumi-nodejs", `node ${sdk("dynamic-provider")}`);
     const values =
