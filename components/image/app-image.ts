@@ -60,6 +60,8 @@ export interface AppImageArgs extends BuildKitSettings {
   readonly platforms?: readonly string[] | undefined;
   /** Whether the registry refuses to move a tag. Plain. @default false */
   readonly immutableTags?: boolean | undefined;
+  /** Whether `quorum build-image` builds it instead of Pulumi's Docker provider, even if no other argument needs that. Plain. @default false */
+  readonly usesCommand?: boolean | undefined;
   /** Any string. A new one builds the same files again, and with one, each build pulls its base images. Plain. @default none */
   readonly rebuildId?: string | undefined;
   /** Build arguments. */
@@ -147,8 +149,10 @@ export class AppImage extends pulumi.ComponentResource {
       ...(inCluster && { registryNamespace: inCluster.namespace }),
     };
     const isPlainBuild = Object.keys(buildKit).length === 0 && !platformOf(args).includes(",");
-    if (isPlainBuild && args.immutableTags !== true && inCluster === undefined && args.rebuildId === undefined) {
-      const image = new docker.Image(`${name}-image`, inputs, { parent: this });
+    const needsCommand = args.immutableTags === true || inCluster !== undefined || args.rebuildId !== undefined;
+    if (isPlainBuild && !needsCommand && args.usesCommand !== true) {
+      // The provider deletes nothing, but would need a daemon to do so.
+      const image = new docker.Image(`${name}-image`, inputs, { parent: this, retainOnDelete: true });
       return { resource: image, repoDigest: image.repoDigest };
     }
     // Pulumi's Docker provider has none of these settings, and moves a tag with each build.

@@ -17,6 +17,8 @@ import { buildArgs } from "./build-args.ts";
 import { isShippedPage, pageContext, preparePage, reservePageContext } from "./dashboards-page.ts";
 import { stateInContext } from "./state-in-context.ts";
 import { currentRebuilds } from "../config/rebuilds.ts";
+import { commandBuilds } from "./command-builds.ts";
+import { isPulumiEngine } from "./supervisor.ts";
 
 /** Shared inputs of all parts of the stack. */
 export interface StackContext {
@@ -94,11 +96,18 @@ export function checkBuildContexts({ images }: StackConfig): void {
   for (const problem of problems) void pulumi.log.warn(formatProblem(problem));
 }
 
+/** The builds that must avoid Pulumi's Docker provider, unless `AppImage` does so for all of them anyway. */
+function buildsByCommand(images: StackConfig["images"]): string[] {
+  if (!isPulumiEngine() || usesClusterRegistry(images) || images.immutableTags === true) return [];
+  return images.dockerProvider === false ? Object.keys(images.builds) : commandBuilds(images.builds);
+}
+
 function stackImages({ images }: StackConfig, stack: string, nodes: LocalNodes | undefined): StackImages {
   const thirdParty = (name: string) => imageReference(images.catalog, name, images.mirror);
   const repository = ownRepository(images.registry);
   const builds = Object.keys(images.builds);
   const rebuilds = new Map(Object.entries(currentRebuilds()?.ids ?? {}));
+  const byCommand = buildsByCommand(images);
   const declare = (inCluster?: RegistryInCluster): AppImages =>
     new AppImages("images", {
       builds: mapValues(images.builds, (build, name) => ({
@@ -108,6 +117,7 @@ function stackImages({ images }: StackConfig, stack: string, nodes: LocalNodes |
           args: buildArgs(build, images),
           rebuildId: rebuilds.get(name),
           immutableTags: images.immutableTags,
+          usesCommand: byCommand.includes(name),
           ...(isShippedPage(build) && { context: pageContext, dockerfile: undefined }),
         }),
       })),

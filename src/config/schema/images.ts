@@ -86,6 +86,11 @@ export const imagesSchema = mapping({
   immutableTags: flag()
     .optional()
     .describe("Whether the registry refuses to move a tag. Only the Pulumi CLI needs to know. Default: false."),
+  dockerProvider: flag()
+    .optional()
+    .describe(
+      "Whether the Pulumi CLI builds with its Docker provider where that works. With `false`, every machine builds with Docker's own CLI. Default: true.",
+    ),
   mirror: registryHost("localhost:5000")
     .optional()
     .describe("Registry that replaces the host of all third-party image references."),

@@ -9,6 +9,7 @@ import type { Target } from "../targets.ts";
 import { openPulumi, type Pulumi } from "./pulumi-cli.ts";
 import type { PulumiSettings } from "./pulumi-stack.ts";
 import { givenKubeconfig } from "../../config/program-record.ts";
+import { contextVariable, missedDaemon } from "../../local/docker-context.ts";
 
 export interface PulumiEngineSettings extends Omit<PulumiSettings, "stack" | "readOnly" | "env"> {
   readonly stack: Stack;
@@ -75,10 +76,14 @@ export class PulumiEngine implements Engine {
 
   /** Pulumi's Docker provider needs a daemon for every operation on a built image, including previews. */
   async #dockerEnv(): Promise<Record<string, string>> {
-    const { builds } = this.#settings.stack.config().images;
-    if (Object.values(builds).every(({ digest }) => digest !== undefined)) return {};
+    const builds = Object.values(this.#settings.stack.config().images.builds);
+    if (builds.length === 0) return {};
+    // A rollback builds nothing, but removes or refreshes the images of the state.
+    const isPinned = builds.every(({ digest }) => digest !== undefined);
     // Without a daemon, the provider reports the error when it needs one.
-    const host = await dockerHost().catch(() => undefined);
-    return host === undefined ? {} : { DOCKER_HOST: host };
+    const own = isPinned ? undefined : await dockerHost().catch(() => undefined);
+    if (own !== undefined) return { DOCKER_HOST: own };
+    const { host } = missedDaemon() ?? {};
+    return host === undefined ? {} : { DOCKER_HOST: host, [contextVariable]: "1" };
   }
 }
