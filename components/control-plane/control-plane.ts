@@ -1,7 +1,7 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { planControlPlane } from "../../src/plan/control-plane/index.ts";
-import { hostScripts, kubeconfigStep } from "../../src/plan/control-plane/steps/index.ts";
+import { hostScripts, kubeconfigStep, pipedStep } from "../../src/plan/control-plane/steps/index.ts";
 import {
   type EtcdSettings,
   kubeadmDefaults,
@@ -66,6 +66,8 @@ export interface KubeadmControlPlaneArgs
   readonly stack?: StepContext["stack"];
   /** Whether steps that have run keep their old scripts for now, so that a changed script needs no SSH. @default false */
   readonly defersChanges?: boolean | undefined;
+  /** Whether scripts are sent to Bash on standard input, so that Pulumi's errors do not quote them. A change runs each step again. @default false */
+  readonly pipesScripts?: boolean | undefined;
   /** Content of the cluster's kubeconfig, if the steps are run outside Pulumi. None is declared then. @default the steps are declared */
   readonly existingKubeconfig?: string | undefined;
   /** Mirror of registry.k8s.io. @default none */
@@ -145,18 +147,24 @@ export class ControlPlane extends pulumi.ComponentResource {
     if (args.existingKubeconfig !== undefined) return pulumi.secret(args.existingKubeconfig);
     const created = new Map<string, command.remote.Command>();
     const asUser = (script: string) => ((args.ssh.user ?? "root") === "root" ? script : asRoot(script));
+    const reached = new Set<string>();
     let last: command.remote.Command | undefined;
     for (const { name: role, host, script, update = script, input } of hostScripts(context)) {
       const stdin = input === undefined ? undefined : outputOf(created, input);
+      const scripts = { create: asUser(script), update: asUser(update), ...(stdin && { stdin }) };
+      // The step that reads the kubeconfig is short, and a change would make its output unknown in a preview.
+      const isPiped = args.pipesScripts === true && role !== kubeconfigStep;
+      const mayBoot = !reached.has(host.name);
+      reached.add(host.name);
       last = new command.remote.Command(
         `${name}-${role}`,
         {
-          connection: connectionOf(args.ssh, host.sshAddress ?? host.address, args.hosts[host.name]?.hostKey),
-          create: asUser(script),
-          update: asUser(update),
+          connection: connectionOf(args.ssh, host.sshAddress ?? host.address, args.hosts[host.name]?.hostKey, mayBoot),
+          ...(isPiped ? onStandardInput(scripts) : scripts),
           // Standard output contains secrets: certificates, join tokens, the kubeconfig. Progress goes to standard error.
           logging: "stderr",
-          ...(stdin && { stdin }),
+          // A stock sshd refuses these variables, and the provider would warn.
+          addPreviousOutputInEnv: false,
         },
         {
           parent: this,
@@ -164,7 +172,7 @@ export class ControlPlane extends pulumi.ComponentResource {
           additionalSecretOutputs: ["stdout", "stderr"],
           ignoreChanges: [
             ...ignoredChanges(args.ssh, role),
-            ...(args.defersChanges === true ? ["create", "update"] : []),
+            ...(args.defersChanges === true ? versionedInputs(args.ssh) : []),
           ],
         },
       );
@@ -174,10 +182,35 @@ export class ControlPlane extends pulumi.ComponentResource {
   }
 }
 
+interface Scripts {
+  readonly create: string;
+  readonly update: string;
+  readonly stdin?: pulumi.Output<string>;
+}
+
+function onStandardInput({ create, update, stdin }: Scripts): Scripts {
+  const piped = pipedStep(create, update);
+  return { ...piped, stdin: pulumi.concat(piped.stdin, stdin ?? "") };
+}
+
+/**
+ * The provider repeats a failed login after up to 5 s, also if the key is denied because cloud-init has yet to write it. These attempts take
+ * 5 minutes, or 11 if nothing answers.
+ */
+const whileBooting = { dialErrorLimit: 67, perDialTimeout: 5 };
+
+/** Paths of a step's inputs that can differ between versions of quorum. */
+function versionedInputs({ bastion }: SshArgs): string[] {
+  const logins = ["connection", ...(bastion ? ["connection.proxy"] : [])];
+  const limits = logins.flatMap((login) => Object.keys(whileBooting).map((key) => `${login}.${key}`));
+  return ["create", "update", "stdin", "addPreviousOutputInEnv", ...limits];
+}
+
 function connectionOf(
   { user = "root", port = 22, privateKey, bastion }: SshArgs,
   host: string,
   hostKey: string | undefined,
+  mayBoot: boolean,
 ) {
   const login = (at: BastionArgs) => ({
     host: at.host,
@@ -185,6 +218,7 @@ function connectionOf(
     user: at.user ?? user,
     ...(privateKey && { privateKey }),
     ...(at.hostKey !== undefined && { hostKey: at.hostKey }),
+    ...(mayBoot && whileBooting),
   });
   return { ...login({ host, port, hostKey }), ...(bastion && { proxy: login(bastion) }) };
 }
@@ -197,7 +231,8 @@ const connectionKeys = ["host", "port", "user", "privateKey", "hostKey", "proxy"
  * every object of the cluster would show as changed.
  */
 function ignoredChanges({ keyIsMissing, keyIsPersonal, bastion }: SshArgs, step: string): string[] {
-  if (step === kubeconfigStep && pulumi.runtime.isDryRun()) return connectionKeys.map((key) => `connection.${key}`);
+  if (step === kubeconfigStep && pulumi.runtime.isDryRun())
+    return [...connectionKeys.map((key) => `connection.${key}`), "addPreviousOutputInEnv"];
   if (keyIsMissing !== true && keyIsPersonal !== true) return [];
   return ["connection.privateKey", ...(bastion ? ["connection.proxy.privateKey"] : [])];
 }

@@ -21,6 +21,8 @@ import { openAccessWarnings } from "../plan/monitoring/index.ts";
 import { asAdvice } from "../system/advice.ts";
 import { advise, adviseForProduction } from "./advise.ts";
 import { planControlPlane } from "../plan/control-plane/index.ts";
+import { agentWarnings } from "./host-step-args.ts";
+import { isPulumiEngine } from "./supervisor.ts";
 
 /** Logs the settings that are valid, but probably unintended. */
 export function logWarnings(config: StackConfig): void {
@@ -31,6 +33,8 @@ export function logWarnings(config: StackConfig): void {
   for (const warning of envFileWarnings(config.images.builds, projectRoot)) void pulumi.log.warn(warning);
   if (controlPlane.mode !== "kubeadm" || !controlPlane.local)
     for (const problem of openAccessWarnings(config.monitoring)) void pulumi.log.warn(formatProblem(problem));
+  if (controlPlane.mode === "kubeadm" && isPulumiEngine())
+    for (const warning of agentWarnings(controlPlane)) void pulumi.log.warn(warning);
   const silence = alertSilence(config);
   adviseForProduction([...(silence === undefined ? [] : [formatProblem(silence)]), ...workloadWarnings(config)]);
   if (controlPlane.mode === "kubeadm" && !controlPlane.local)

@@ -28,6 +28,8 @@ export class HostUnreachable extends Error {}
 interface LoginDetails extends ProblemDetails {
   /** The fix for a host of `--host`, which is in no stack file yet. */
   readonly optionFix?: string;
+  /** Whether the machine answers, but its sshd takes no logins. */
+  readonly mayBeBooting?: boolean;
 }
 
 /** No script could start on a host. */
@@ -258,5 +260,6 @@ function explainFailure(address: HostAddress, result: ProcessResult, directory: 
   return {
     rule: `${where}: ${reason}`,
     fix: "start the host and its sshd, or correct its address in quorum:controlPlane.hosts",
+    mayBeBooting: /connection (refused|reset)/i.test(result.stderr),
   };
 }

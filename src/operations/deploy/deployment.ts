@@ -2,8 +2,8 @@ import type { Flags, Run } from "../stack/run.ts";
 import type { CheckoutArguments } from "../releases/check-checkout.ts";
 import type { Counts, Engine, Outputs } from "../../engine/engine.ts";
 import type { HostCheck } from "../hosts/host-check.ts";
-import type { Problem } from "../../plan/util/index.ts";
 import type { RebuildArguments } from "../images/choose-rebuilds.ts";
+import type { LoginProblem } from "../hosts/reach-hosts.ts";
 
 export type DeployArguments = CheckoutArguments & RebuildArguments & Flags<"set-secrets">;
 
@@ -57,7 +57,7 @@ export interface DeployRun extends Run<DeployArguments> {
   /** Set by `checkHosts`, unless the stack uses an existing cluster. */
   readonly hosts?: HostCheck;
   /** Set by `skipUnchangedHosts`, if it has tried to log in to each host. */
-  readonly loginProblems?: readonly Problem[] | undefined;
+  readonly loginProblems?: readonly LoginProblem[] | undefined;
   /** Set by `apply`. */
   readonly outputs?: Outputs;
   readonly summary?: Counts | undefined;

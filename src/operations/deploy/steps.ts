@@ -34,6 +34,8 @@ import { isFailedRequest } from "../../system/kubectl-errors.ts";
 import type { Deployment, DeployRun } from "./deployment.ts";
 import { countKnownAdvice } from "../releases/known-advice.ts";
 import { readHistory } from "../releases/read-history.ts";
+import { waitForBoot } from "../hosts/reach-hosts.ts";
+import { refuseOtherStacks } from "../hosts/other-stacks.ts";
 
 /*
  * The steps of a deployment. deploy-stack.ts has their order.
@@ -121,8 +123,12 @@ export async function checkHosts(run: DeployRun): Promise<DeployRun> {
   const isDirect = await usesDirectEngine(run);
   const { controlPlane } = run.stack.config({ secrets: isDirect ? "required" : "available" });
   if (controlPlane.mode !== "kubeadm") return run;
-  if (isDirect) refuse("the control plane", run.loginProblems ?? []);
   const settings = { workspace, controlPlane, log: run.log };
+  const problems = await waitForBoot(settings, run.loginProblems ?? []);
+  if (isDirect) refuse("the control plane", problems);
+  // The hosts that have just come up could not be asked before.
+  if (problems.length < (run.loginProblems ?? []).length)
+    await refuseOtherStacks(controlPlane, { name: run.stack.name, owner: run.stack.config().owner });
   const triesLogin = isDirect && run.loginProblems === undefined;
   return { ...run, hosts: await compareHosts(settings, triesLogin, hostNeeds(run.stack.config())) };
 }

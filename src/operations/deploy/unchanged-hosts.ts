@@ -6,8 +6,8 @@ import { OffNodes } from "../../engine/kubernetes/off-nodes.ts";
 import { readCiKubeconfig } from "../../engine/kubernetes/ci-kubeconfig.ts";
 import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { hostStepReferences, planControlPlane } from "../../plan/control-plane/index.ts";
-import { hostScripts } from "../../plan/control-plane/steps/index.ts";
-import { contentHash, formatProblem, list, mapOf, type Problem, valueAt, withoutKeys } from "../../plan/util/index.ts";
+import { hostScripts, pipedStep } from "../../plan/control-plane/steps/index.ts";
+import { contentHash, formatProblem, list, mapOf, valueAt, withoutKeys } from "../../plan/util/index.ts";
 import { hostStepArgs, lacksSshAgent } from "../../program/host-step-args.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
 import { engineOf, ignoreOutage, lacksKubeconfig } from "../stack/open-engine.ts";
@@ -16,7 +16,7 @@ import { listReleases, readableReleases } from "../records/release-store.ts";
 import type { Sections } from "../records/release.ts";
 import type { Run } from "../stack/run.ts";
 import { refuseOtherStacks } from "../hosts/other-stacks.ts";
-import { loginProblems } from "../hosts/reach-hosts.ts";
+import { type LoginProblem, loginProblems } from "../hosts/reach-hosts.ts";
 import type { OperationSettings } from "../hosts/run-operation.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { reachCluster } from "../stack/reach-cluster.ts";
@@ -38,8 +38,14 @@ function stepsHash(of: Stack): string | undefined {
     mirror: images.mirror,
     images: hostStepReferences(settings, images),
   });
+  // A change of the form in which Pulumi sends the scripts runs them again too.
   return contentHash(
-    Object.fromEntries(steps.map(({ name, host, ...scripts }) => [name, JSON.stringify([host.name, scripts])])),
+    Object.fromEntries(
+      steps.map(({ name, host, script, update, input }) => [
+        name,
+        JSON.stringify([host.name, pipedStep(script, update), input]),
+      ]),
+    ),
   );
 }
 
@@ -177,7 +183,7 @@ export function offNodesOf(controlPlane: OperationSettings["controlPlane"], log:
 interface Logins {
   readonly failures: readonly string[];
   /** Undefined if no login could be tried. */
-  readonly problems?: readonly Problem[];
+  readonly problems?: readonly LoginProblem[];
 }
 
 async function tryLogins(controlPlane: OperationSettings["controlPlane"]): Promise<Logins> {

@@ -6,7 +6,17 @@ export { parseJson } from "./json.ts";
 export { type PlanFormat, planTable } from "./plan-table.ts";
 export * from "./problems.ts";
 export { secretForms, secretIn, secretName, withoutExpansion } from "./secrets.ts";
-export { asRoot, indent, lines, prelude, putFile, shellQuote, shellText, exclusiveLockLines } from "./shell.ts";
+export {
+  asRoot,
+  hereDocument,
+  indent,
+  lines,
+  prelude,
+  putFile,
+  shellQuote,
+  shellText,
+  exclusiveLockLines,
+} from "./shell.ts";
 export * from "./subnet.ts";
 export { kindOf, UnreadableText, withoutKubeconfig } from "./unreadable.ts";
 export * from "./yaml.ts";

@@ -7,10 +7,15 @@ export function shellQuote(value: string): string {
 
 /** A shell line that writes a whole file with the prelude's `put`; the content is not changed. */
 export function putFile(path: string, mode: string, text: string): string {
+  return `put ${shellQuote(path)} ${mode} ${hereDocument(text)}`;
+}
+
+/** A redirection that gives a command this text, unchanged but for a final line break. */
+export function hereDocument(text: string): string {
   let delimiter = "QUORUM_FILE";
   while (text.split("\n").includes(delimiter)) delimiter += "_";
   const body = text.endsWith("\n") ? text : `${text}\n`;
-  return `put ${shellQuote(path)} ${mode} <<'${delimiter}'\n${body}${delimiter}`;
+  return `<<'${delimiter}'\n${body}${delimiter}`;
 }
 
 /**

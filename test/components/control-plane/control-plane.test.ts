@@ -38,7 +38,14 @@ describe("an existing control plane", () => {
 describe("a kubeadm control plane", () => {
   it("keeps the scripts of the state while their changes are deferred", async () => {
     const recording = await make({ mode: "kubeadm", ssh, ...three, defersChanges: true });
-    expect(recording.get("cp-h0-prepare").ignoreChanges).toEqual(["create", "update"]);
+    expect(recording.get("cp-h0-prepare").ignoreChanges).toEqual([
+      "create",
+      "update",
+      "stdin",
+      "addPreviousOutputInEnv",
+      "connection.dialErrorLimit",
+      "connection.perDialTimeout",
+    ]);
   });
 
   it("declares no step if they are run outside Pulumi", async () => {
@@ -99,7 +106,7 @@ describe("a kubeadm control plane", () => {
   it("keeps the kubeconfig known in a preview if only the SSH connection changes", async () => {
     const ignored = async (preview: boolean) => (await kubeadm(preview)).get("cp-kubeconfig").ignoreChanges;
     const keys = ["host", "port", "user", "privateKey", "hostKey", "proxy"];
-    expect(await ignored(true)).toEqual(keys.map((key) => `connection.${key}`));
+    expect(await ignored(true)).toEqual([...keys.map((key) => `connection.${key}`), "addPreviousOutputInEnv"]);
     expect(await ignored(false)).toEqual([]);
   });
 
@@ -135,6 +142,17 @@ describe("a kubeadm control plane", () => {
     ]);
     const recording = await make({ mode: "kubeadm", ...three, ssh: { ...ssh, user: "ubuntu" } });
     for (const { inputs } of steps(recording)) expect(inputs["create"]).toContain('sudo -n bash "$file"');
+  });
+
+  it("gives the provider short commands, no variables, and time for each host to boot", async () => {
+    const recording = await make({ mode: "kubeadm", ssh, ...three, pipesScripts: true });
+    for (const { name, inputs } of steps(recording)) {
+      expect(inputs["create"]).toMatch(name === "cp-kubeconfig" ? /^cat \S+$/ : /^bash -s$/);
+      const connection = { dialErrorLimit: name.endsWith("-prepare") ? 67 : 10 };
+      expect(inputs).toMatchObject({ addPreviousOutputInEnv: false, connection });
+    }
+    expect(recording.get("cp-h1-join").inputs["stdin"]).toMatch(/\n}\noutput of cp-h1-ticket$/);
+    expect(recording.get("cp-h1-join").secretPaths).toContainEqual(["stdin"]);
   });
 
   it("runs the steps sequentially", async () => {

@@ -8,3 +8,4 @@ export { hostBinaries, installMarker, stageReleaseScript } from "./install.ts";
 export { type HostNeeds, preflightScript } from "./preflight.ts";
 export { removeFirewall } from "./firewall-step.ts";
 export { admitPlannedScript, hasPeers, keepPeersScript, ownPeerScript, type UnplannedPeer } from "./peers.ts";
+export { pipedStep } from "./piped-step.ts";
