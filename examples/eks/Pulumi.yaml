@@ -1,0 +1,2 @@
+name: eks
+runtime: nodejs

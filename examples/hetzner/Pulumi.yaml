@@ -1,0 +1,2 @@
+name: hetzner
+runtime: nodejs
