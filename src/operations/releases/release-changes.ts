@@ -44,9 +44,12 @@ export function secretChanges(before: Pick<Release, "secrets">, after: Pick<Rele
 export function hasNewSecret(workload: KubeObject, releases: readonly Release[], secrets: Release["secrets"]): boolean {
   return (
     secretChanges(releases.find(({ result }) => result === "deployed") ?? {}, { secrets }).length > 0 &&
-    referredFiles(templateOf(workload), undefined).some(({ kind }) => kind === "Secret")
+    readsSecret(workload)
   );
 }
+
+export const readsSecret = (workload: KubeObject): boolean =>
+  referredFiles(templateOf(workload), undefined).some(({ kind }) => kind === "Secret");
 
 /** The keys that differ outside the app. Builds are compared by their images instead. */
 export function otherChanges(before: Release["config"], after: Release["config"]): string[] {

@@ -11,10 +11,12 @@ import { servingKinds } from "../../engine/kubernetes/live-fields.ts";
 import { readinessOf } from "../../engine/kubernetes/readiness.ts";
 import { usedClaims } from "../../plan/workloads/index.ts";
 import { list, valueAt } from "../../plan/util/index.ts";
-import { appChanges, hasNewSecret, otherChanges } from "./release-changes.ts";
+import { appChanges, hasNewSecret, otherChanges, readsSecret } from "./release-changes.ts";
 import { withoutSecrets } from "../records/release-secrets.ts";
 import { exceptionLines } from "./exception-lines.ts";
 import { refuseOlderClaims } from "./older-claims.ts";
+import { keyOfObject, type KubeObject } from "../../engine/runtime/objects.ts";
+import { secretsOf } from "../records/secret-keys.ts";
 
 /**
  * The run with the last deployed release, for a deployment that changes only secrets. Later releases are never continued, as they may be
@@ -56,12 +58,7 @@ export async function readServingApp(run: Run): Promise<Run> {
     );
   });
   // A rollback would keep the value with which the release fails, so a new one is the only way back.
-  const isRepair = live.workloads.some(
-    (workload) =>
-      servingKinds.has(workload.kind) &&
-      (later[0]?.result === "failed" || !readinessOf(workload).ready) &&
-      hasNewSecret(workload, live.releases, kept.secretVersions),
-  );
+  const isRepair = live.workloads.some((workload) => mayFailBySecret(workload, live.releases, later[0], kept));
   for (const other of later) {
     const isInEffect =
       other.result === "partial" || (!isRepair && (other.result === "failed" ? serving : changed).length > 0);
@@ -85,6 +82,25 @@ export async function readServingApp(run: Run): Promise<Run> {
   const content = { config: restore(withoutSecrets(sections), release.config), app: appContent(restore(sections)) };
   for (const line of exceptionLines(release, content.config, later)) log(line);
   return { ...deployed, restores: { ...release, ...content } };
+}
+
+/** @param latest the last release, unless that has served */
+function mayFailBySecret(
+  workload: KubeObject,
+  releases: readonly Release[],
+  latest: Release | undefined,
+  { stack, secretVersions }: Run,
+): boolean {
+  if (!servingKinds.has(workload.kind)) return false;
+  const isDown = !readinessOf(workload).ready;
+  if (hasNewSecret(workload, releases, secretVersions)) return isDown || latest?.result === "failed";
+  // The values that Pulumi encrypts have no versions, so any release that has changed the workload may have brought a new one.
+  return (
+    isDown &&
+    readsSecret(workload) &&
+    Object.hasOwn(latest?.unproven ?? {}, keyOfObject(workload)) &&
+    secretsOf(stack).some(({ form }) => form === "encrypted")
+  );
 }
 
 /** A release has neither the files of manifests and charts, nor access to hosts. The namespaces decide where a value is stored. */
