@@ -3,9 +3,12 @@ import { builtinModules } from "node:module";
 import { join } from "node:path";
 import ts from "typescript";
 import { list, parseJson } from "../../src/plan/util/index.ts";
+import type { JsonSchema } from "../docs/stack-schema.ts";
 import { buildPage } from "./build-page.ts";
 import { bundle } from "./bundle.ts";
+import { writeCheckedComponents } from "./checked-components.ts";
 import { compile } from "./compile.ts";
+import { configDeclaration } from "./config-type.ts";
 import { writeReleasedModules } from "./released-modules.ts";
 import { buildVersion } from "./version.ts";
 import { parsedQueriesFile, parseShippedQueries } from "../../src/program/monitoring/parsed-queries.ts";
@@ -51,12 +54,14 @@ const notAssets = ["src/dashboards-ui/**", "src/**/README.md", "src/cli/launcher
  */
 export async function buildPackage(root: string, out: string, options: BuildOptions = {}): Promise<void> {
   rmSync(out, { recursive: true, force: true });
-  compile(root, out);
+  const components = writeCheckedComponents(compile(root, out), root, out);
+  const schema = parseJson(readFileSync(join(root, "stack.schema.json"), "utf8"), "stack.schema.json") as JsonSchema;
+  writeFileSync(join(out, "src/program/config-type.d.ts"), configDeclaration(schema));
   for (const file of globSync(assets, { cwd: root, exclude: notAssets }))
     if (statSync(join(root, file)).isFile()) cpSync(join(root, file), join(out, file));
   writeFileSync(join(out, parsedQueriesFile), JSON.stringify(parseShippedQueries()));
   await buildPage(out);
-  writeReleasedModules(root, out);
+  writeReleasedModules(root, out, components);
   const source = parseJson(readFileSync(join(root, "package.json"), "utf8"), "package.json") as Package;
   const manifest = manifestOf(
     { ...source, version: options.version ?? (await buildVersion(root, source.version)) },
@@ -106,6 +111,8 @@ function manifestOf(source: Package, out: string, options: BuildOptions) {
     bin,
     engines,
     exports: Object.fromEntries(exported) as Versions,
+    // With `moduleResolution: node`, TypeScript does not read `exports`.
+    typesVersions: { "*": { "*": ["./exports/*"] } },
     dependencies,
     peerDependencies,
   };

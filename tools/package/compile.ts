@@ -8,9 +8,10 @@ const declared = ["components/index.ts", "components/compat/released-modules.ts"
 /**
  * Compiles quorum's sources to `out`, as Node does not strip types below `node_modules`. `npm run check` checks the types.
  *
+ * @returns the program of the published declarations
  * @throws if a published type cannot be declared
  */
-export function compile(root: string, out: string): void {
+export function compile(root: string, out: string): ts.Program {
   const { config } = ts.readConfigFile(join(root, "tsconfig.json"), (file) => ts.sys.readFile(file)) as {
     config: object;
   };
@@ -47,4 +48,5 @@ export function compile(root: string, out: string): void {
     if (problem !== undefined)
       throw new Error(`${relative(root, file)} has a type that cannot be published: ${problem}`);
   }
+  return program;
 }

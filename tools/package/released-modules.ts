@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
 import ts from "typescript";
+import { checkedFile } from "./checked-components.ts";
 
 const table = "components/compat/released-modules.ts";
 
@@ -41,8 +42,10 @@ const importPolyfills = (target: string): string =>
 /**
  * Writes `exports/`, the only directory of the package that programs can import: the entries `index` and `stack`, and each module that a release
  * has published. A module imports only the files that declare its names, so that pure functions do not load Pulumi.
+ *
+ * @param checked the components that are exported from `checkedFile`
  */
-export function writeReleasedModules(root: string, out: string): void {
+export function writeReleasedModules(root: string, out: string, checked: readonly string[]): void {
   const modules = Map.groupBy(releasedExports(root), ({ path }) => path);
   for (const [path, names] of new Map([["index", []], ...modules])) {
     const target = posix.join("exports", path);
@@ -50,7 +53,11 @@ export function writeReleasedModules(root: string, out: string): void {
     const start = path === "index" ? `export * ${from("components/index.js")}` : "";
     const code = names
       .filter(({ isType }) => !isType)
-      .map(({ name, declaredName, file }) => `export { ${declaredName} as ${name} } ${from(file)}`);
+      .map(
+        ({ name, declaredName, file }) =>
+          `export { ${declaredName} as ${name} } ${from(checked.includes(declaredName) ? checkedFile : file)}`,
+      );
+    if (path === "index") code.push(`export { ${checked.join(", ")} } ${from(checkedFile)}`);
     const note = path === "index" ? "" : "/** @deprecated Only the package's main entry is its API. */ ";
     const declarations = names.map(
       ({ name, declaredName, file }) => `export { ${note}${declaredName} as ${name} } ${from(file)}`,
@@ -62,7 +69,7 @@ export function writeReleasedModules(root: string, out: string): void {
   const deploy = 'export { deploy } from "../src/program/deploy.js";\n';
   writeFileSync(join(out, "exports/stack.js"), importPolyfills("exports/stack") + deploy);
   const types =
-    'export type { DeployOptions, ProgramValues, StackOutputs, StackTarget } from "../src/program/deploy-types.js";\n';
+    'export type { DeployOptions, ProgramConfig, ProgramValues, StackOutputs, StackTarget } from "../src/program/deploy-types.js";\n';
   writeFileSync(join(out, "exports/stack.d.ts"), deploy + types);
   // The table has been compiled only to check it.
   for (const ending of [".js", ".d.ts"]) rmSync(join(out, table.replace(/\.ts$/, ending)));

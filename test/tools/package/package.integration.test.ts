@@ -1,5 +1,5 @@
 import { cpSync, globSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { join, sep } from "node:path";
+import { join, posix, sep } from "node:path";
 import ts from "typescript";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
@@ -9,6 +9,7 @@ import { breakingChanges, releasedModules } from "../../compat/declarations.ts";
 import { knownChanges } from "../../compat/known-changes.ts";
 import { packageArchive } from "../../support/package-archive.ts";
 import { record } from "../../support/recorder.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { type Installed, installLibrary, readJson, root } from "./installed.ts";
 
 const tsc = join(root, "node_modules/typescript/bin/tsc");
@@ -153,6 +154,65 @@ export const classes = [Workload, Deep];
   });
 });
 
+it("has types for each path with every module resolution, also if it is installed from a branch", () => {
+  const branch = join(temporaryDirectory(), "node_modules/quorum");
+  cpSync(join(installed.library, "exports"), join(branch, "dist/exports"), { recursive: true });
+  for (const file of ["package.json", "index.ts"]) cpSync(join(root, file), join(branch, file));
+  const paths = new Set(["", "stack", ...releasedModules.map(({ path }) => path)]);
+  for (const moduleResolution of ["node", "nodenext", "bundler"]) {
+    const { options } = ts.convertCompilerOptionsFromJson({ moduleResolution }, ".");
+    for (const library of [installed.library, branch])
+      for (const path of paths) {
+        const { resolvedModule } = ts.resolveModuleName(
+          posix.join("quorum", path),
+          join(library, "../../index.ts"),
+          options,
+          ts.sys,
+        );
+        expect(resolvedModule?.resolvedFileName, `${moduleResolution} ${path}`).toContain(
+          `/exports/${path || "index"}.d.ts`,
+        );
+      }
+  }
+});
+
+it("describes the keys of config for editors", () => {
+  const text = readFileSync(join(installed.library, "src/program/config-type.d.ts"), "utf8");
+  expect(text).toMatch(/\/\*\* Directory of the ACME server\..* @default "https:.*" \*\/\n {2}readonly "server"\?/);
+});
+
+it("names the arguments of components that are outputs against their types", async () => {
+  const program = `import * as pulumi from "@pulumi/pulumi";
+import * as quorum from "quorum";
+import { Workload } from "quorum/workload/workload";
+await pulumi.runtime.setMocks({ newResource: ({ name, inputs }) => ({ id: name, state: inputs }), call: () => ({}) });
+const text = pulumi.output("a");
+const failure = (kind, args) => { try { new quorum[kind]("a", args); } catch (error) { return error.message; } };
+console.log(failure("ControlPlane", { mode: "kubeadm", kubernetesVersion: "1.37.2", clusterName: "a", ssh: { privateKey: text }, hosts: { one: { address: text } } }));
+console.log(failure("AppImage", { repository: "example.com/a", context: ".", tag: Promise.resolve("a") }));
+class Own extends Workload {}
+const base = { namespace: text, image: text, port: 80, env: { A: text }, args: [text], pod: { hostname: text }, ignored: text };
+console.log(Workload === quorum.Workload, new Own("b", base) instanceof Own);
+new Workload("c", { ...base, headless: pulumi.output(true) });
+console.log(...Object.keys(quorum).filter((name) => !process.getBuiltinModule("util").types.isProxy(quorum[name])));
+`;
+  writeFileSync(join(installed.directory, "outputs.mjs"), program);
+  const run = await runProcess(process.execPath, ["outputs.mjs"], { cwd: installed.directory, env: { NO_COLOR: "1" } });
+  const problem =
+    "is an output, but it must be a plain value; pass the value itself, or use deploy({ config }) of quorum/stack, which waits for outputs";
+  expect(run).toMatchObject({
+    code: 0,
+    stdout: `ControlPlane "a" has 1 problem:
+  args.hosts.one.address ${problem}
+AppImage "a" has 1 problem:
+  args.tag is a promise, but it must be a plain value; await it
+true true
+PriorityClasses labelObjects
+`,
+    stderr: `warning: [runtime] Workload "c": args.headless ${problem}\n`,
+  });
+});
+
 describe("examples", () => {
   it.each([
     ["service", ["hello-deployment", "hello-service"]],
@@ -166,9 +226,10 @@ describe("examples", () => {
   });
 });
 
-it("compiles the examples with strict settings, reports misspelled fields of pods, and accepts outputs", async () => {
+it("compiles the examples with strict settings, reports misspelled fields and keys, and accepts outputs", async () => {
   const program = `import * as pulumi from "@pulumi/pulumi";
 import { ScheduledJob, ServiceIngress, Workload } from "quorum";
+import { deploy, type ProgramConfig } from "quorum/stack";
 const text = pulumi.output("a");
 const size = pulumi.output(2);
 const base = { namespace: text, image: text, port: 80 };
@@ -194,6 +255,26 @@ new Workload("d", { ...base, pod: { nodeSelectr: { a: "b" } } });
 new Workload("e", { ...base, pod: { tolerations: "all" } });
 // @ts-expect-error: the field is env
 new Workload("f", { ...base, container: { enviroment: [] } });
+export const configs: ProgramConfig[] = [
+  { edition: 4, backup: null, mesh: undefined, images: pulumi.output({ registry: "a" }) },
+  { controlPlane: { hosts: { a: { address: text }, b: null } } },
+  { controlPlane: { mode: "existing", kubeconfig: pulumi.output({ clusters: [] }) } },
+  { services: { a: { replicas: Promise.resolve(2), env: { A: size }, args: [text], pod: { hostAliases: [{ ip: text }] } } } },
+  // @ts-expect-error: the key is address
+  { controlPlane: { hosts: { a: { adress: text } } } },
+  // @ts-expect-error: replicas are a number
+  { services: { a: { replicas: text } } },
+  // @ts-expect-error: a service is a mapping
+  { services: { a: text } },
+  // @ts-expect-error: it is owned or shared
+  { platform: "rented" },
+  // @ts-expect-error: only a file has encrypted values
+  { backup: { password: { secure: "unset" } } },
+  // @ts-expect-error: only a file extends others
+  { extends: "base.yaml" },
+];
+// @ts-expect-error: the section is services
+await deploy({ config: { service: {} } });
 `;
   mkdirSync(join(installed.directory, "fields"));
   writeFileSync(join(installed.directory, "fields", "index.ts"), program);
