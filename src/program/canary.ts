@@ -26,7 +26,7 @@ import { awaitedCluster } from "./known-value.ts";
 export async function analyzeCanaries(context: StackContext): Promise<void> {
   const { config, access } = context;
   const canaries = isMeshed(config.mesh) ? analyzedCanaries(config.services) : [];
-  if (pulumi.runtime.isDryRun() || canaries.length === 0) return;
+  if (config.offline || pulumi.runtime.isDryRun() || canaries.length === 0) return;
   const cluster = await awaitedCluster(access);
   for (const canary of canaries) await analyzeStep(canary, config, cluster);
 }

@@ -16,6 +16,7 @@ import { untrackedSecrets } from "./load-config.ts";
 import { createManifestObjects, withManifestSources } from "./manifests.ts";
 import { markSecrets } from "./mark-secrets.ts";
 import { createMesh } from "./mesh.ts";
+import { withMockedStack } from "./mocks.ts";
 import { createServiceExporters } from "./monitoring/exporters.ts";
 import { createMonitoring } from "./monitoring/monitoring.ts";
 import { CreatedServices, stackOutputs } from "./outputs.ts";
@@ -56,7 +57,7 @@ const preflightChecks = [
 export async function deploy(options: DeployOptions = {}): Promise<StackOutputs> {
   const supervisor = Supervisor.start();
   try {
-    return await declareStack(options, supervisor);
+    return await withMockedStack(() => declareStack(options, supervisor));
   } catch (error) {
     await supervisor?.abort();
     if (!isPulumiEngine() || pulumi.RunError.isInstance(error) || pulumi.ResourceError.isInstance(error)) throw error;

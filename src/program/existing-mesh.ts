@@ -29,7 +29,7 @@ import { advise } from "./advise.ts";
  */
 export async function checkExistingMesh({ config, access }: StackContext): Promise<void> {
   const needed = neededKinds(config);
-  if (pulumi.runtime.isDryRun() || needed.length === 0) return;
+  if (config.offline || pulumi.runtime.isDryRun() || needed.length === 0) return;
   const cluster = await awaitedCluster(access);
   const found = await withCluster(cluster, (kubectl) => findMesh(kubectl, config));
   advise(existingMeshWarnings(config, found, dumpsInMesh(config)));

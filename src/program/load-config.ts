@@ -11,7 +11,9 @@ import type { KubeadmSettings } from "../plan/control-plane/layout/index.ts";
 import { hostStepReferences } from "../plan/control-plane/index.ts";
 import type { DetectedCluster } from "../plan/monitoring/scrape/index.ts";
 import { receiverPorts } from "../plan/connections/index.ts";
-import { decodeText, isMapping } from "../plan/util/index.ts";
+import { zeroDigest } from "../plan/images/index.ts";
+import { decodeText, isMapping, mapValues } from "../plan/util/index.ts";
+import { acmeKey } from "../config/acme.ts";
 import { recordOf } from "../config/record-file.ts";
 import {
   encryptedOf,
@@ -71,14 +73,14 @@ export function loadConfig(found?: DetectedCluster): StackConfig {
   const { raw, secretSections, encrypted } = stored;
   const offline = isOffline(pulumi.runtime.allConfig());
   const cluster = recordOf(pulumi.runtime.allConfig());
-  const options = { secretSections, encrypted, complete: !pulumi.runtime.isDryRun(), cluster, found };
+  const options = { secretSections, encrypted, complete: !pulumi.runtime.isDryRun() && !isMocked(), cluster, found };
   // Pulumi's own commands print the error unchanged.
   const parsed = withLineNumbers(() => parseConfig(raw, options));
   // A render must be the same on every machine.
   const config = offline ? parsed : onLocalRelease(parsed);
-  if (config.controlPlane.mode === "existing") linkKubeconfig(config.controlPlane.kubeconfig);
+  if (config.controlPlane.mode === "existing" && !isMocked()) linkKubeconfig(config.controlPlane.kubeconfig);
   const secret = withSecrets(
-    withReceiverPorts(config),
+    withReceiverPorts(isMocked() ? forMocks(config) : config),
     stored,
     (other) => parseConfig(other, { ...options, complete: false }),
     keepsSecretsInPlace(pulumi.runtime.allConfig()),
@@ -89,6 +91,17 @@ export function loadConfig(found?: DetectedCluster): StackConfig {
     offline,
     encrypted,
   };
+}
+
+/** Whether a user's unit test runs the program, after `pulumi.runtime.setMocks`. */
+export const isMocked = (): boolean =>
+  pulumi.runtime.getEngine() === undefined && "mocks" in (pulumi.runtime.getMonitor() ?? {});
+
+/** A unit test builds no image, and does not download cert-manager's chart. */
+function forMocks(config: Config): Config {
+  const builds = mapValues(config.images.builds, (build) => ({ ...build, digest: build.digest ?? zeroDigest }));
+  const charts = Object.fromEntries(Object.entries(config.charts).filter(([, { key }]) => key !== acmeKey));
+  return { ...config, images: { ...config.images, builds }, charts };
 }
 
 /** Encrypted values of the running stack that `loadConfig` does not return as secrets. */
@@ -156,6 +169,7 @@ function sshKey({
   ssh,
   local,
 }: Extract<WithSecrets<Config>["controlPlane"], { mode: "kubeadm" }>): Omit<SshArgs, "user" | "port"> {
+  if (isMocked()) return {};
   if (ssh.agent === true) return {};
   if (ssh.privateKey !== undefined)
     return { privateKey: pulumi.secret(openSshKey(ssh.privateKey, "quorum:controlPlane.ssh.privateKey")) };
