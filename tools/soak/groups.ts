@@ -86,6 +86,7 @@ const table = {
     paths: [
       ...ingress,
       ...["data/rules/", "components/programs/etcd-care/", "tools/package/", "Pulumi.prod.yaml"],
+      ...under("examples", "eks/ hetzner/"),
       ...under(
         "src",
         "config/ cli/diff/ operations/gitops/ engine/hosts/ engine/pulumi-cli/ program/supervisor local/toolchain/traefik/",
