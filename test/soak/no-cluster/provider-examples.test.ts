@@ -110,7 +110,7 @@ test("examples/eks deploys to its cluster from its registry, with the database's
   expect(textOf(":Deployment")).toContain(`"image":"${registry}/quorum/web:prod@`);
   expect(textOf(":Deployment")).toContain('{"name":"PGHOST","value":"db.example.com"}');
   expect(textOf(":NetworkPolicy")).toMatch(/"port":5432[^\]]*\],"to":\[\{"ipBlock":\{"cidr":"172\.31\.0\.0\/16"/);
-  expect(textOf(":Secret")).toContain(password);
+  expect(textOf(":Secret")).toContain(btoa(password));
   const withoutSecrets = JSON.stringify(outcome, (_, value: unknown) => (runtime.isRpcSecret(value) ? null : value));
-  expect(withoutSecrets).not.toContain(password);
+  for (const text of [password, btoa(password)]) expect(withoutSecrets).not.toContain(text);
 });
