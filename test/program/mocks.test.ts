@@ -9,7 +9,7 @@ import { temporaryWorkspace } from "../support/temporary-files.ts";
 
 const run = installedCopy();
 
-const web = { image: "web", port: 8080, replicas: 2, secrets: { env: { TOKEN: { secure: "v1:abc" } } } };
+const web = { image: "web", port: 8080, replicas: 2, secrets: { env: { TOKEN: { secure: "unset" } } } };
 const builds = { web: { context: "app" } };
 const server = {
   controlPlane: {
@@ -23,7 +23,7 @@ const server = {
   },
   ingress: { controller: "traefik", expose: { hostPorts: true }, acme: {} },
   services: { web: { ingress: { hostname: "shop.example.com" } } },
-  monitoring: { alertmanager: { receivers: { team: { slack: { apiUrl: { secure: "unset" }, channel: "#a" } } } } },
+  monitoring: { alertmanager: { receivers: { team: { slack: { apiUrl: { secure: "v1:abc" }, channel: "#a" } } } } },
 };
 const existing = {
   platform: "shared",
