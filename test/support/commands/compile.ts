@@ -53,7 +53,7 @@ if (import.meta.main) {
   for (const name of ["src", "components", "policy", "data", "package.json"])
     cpSync(join(packageRoot, name), join(root, name), { recursive: true, filter });
   symlinkSync(join(packageRoot, "node_modules"), join(root, "node_modules"));
-  writeFileSync(join(root, "index.ts"), "");
+  cpSync(join(packageRoot, "index.ts"), join(root, "index.ts"));
   writeFileSync(join(root, "src/cli/launch.js"), launcher);
   writeFileSync(join(root, compiledFile), await compileModules());
   // Another worker may have been faster.
