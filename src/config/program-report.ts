@@ -21,6 +21,6 @@ export interface ProgramArguments extends ProgramOutline {
   /** Set if a value of `config` is unknown: a sentence that names it, and whether it may be one of `controlPlane`. */
   readonly unknown?: { readonly line: string; readonly isOfCluster: boolean } | undefined;
   readonly mistake?: string | undefined;
-  /** The refusal for a host that has another address than in its cluster. */
-  readonly movedHosts?: string | undefined;
+  /** The refusal for a host or an API server whose address has changed. */
+  readonly moved?: string | undefined;
 }

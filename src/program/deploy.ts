@@ -67,7 +67,6 @@ export async function deploy(options: DeployOptions = {}): Promise<StackOutputs>
 }
 
 async function declareStack(options: DeployOptions, supervisor: Supervisor | undefined): Promise<StackOutputs> {
-  const { extend, config: _config, dependsOn: _dependsOn, ...values } = options;
   const stack = pulumi.getStack();
   preparePlainPulumi(stack);
   if (isPulumiEngine() && pulumi.runtime.isDryRun()) await reportProgram(options);
@@ -82,7 +81,7 @@ async function declareStack(options: DeployOptions, supervisor: Supervisor | und
   const config = await withManifestSources(await loadWithRecord(stack));
   logWarnings(config);
   await prepareBuildContexts(config);
-  checkProgramValues(config, values);
+  checkProgramValues(config, options);
   checkBuildContexts(config);
 
   const secrets = untrackedSecrets();
@@ -102,9 +101,9 @@ async function declareStack(options: DeployOptions, supervisor: Supervisor | und
     pulumi.runtime.registerStackTransformation(transformation);
   if (isPulumiEngine()) pulumi.runtime.registerStackTransformation(annotateForRun(annotations));
   if (supervisor !== undefined) pulumi.runtime.registerStackTransformation(supervisor.transform);
-  const platform = await createObjects({ ...context, config: withProgramValues(context.config, values) });
+  const platform = await createObjects({ ...context, config: withProgramValues(context.config, options) });
   pulumi.runtime.registerStackTransformation(markUserComponents);
-  await extend?.({ provider: context.provider, namespace: platform.nameOf("apps") });
+  await options.extend?.({ provider: context.provider, namespace: platform.nameOf("apps") });
   if (!isPartial(pulumi.runtime.allConfig())) await patches.check();
   // Not awaited, as the objects may depend on resources that the user's program declares later.
   supervisor?.finish(context);

@@ -5,7 +5,7 @@ import { addLineNumbers, rememberProgramKeys } from "../../src/config/stack-line
 import { isSecret } from "../../src/engine/runtime/registration.ts";
 import { stringsIn } from "../../src/plan/util/index.ts";
 import { mergedSections } from "../../src/program/arguments/merge-config.ts";
-import { movedHosts } from "../../src/program/arguments/moved-hosts.ts";
+import { movedAddresses } from "../../src/program/arguments/moved-addresses.ts";
 import { resolveConfig } from "../../src/program/arguments/resolve-config.ts";
 import { fillForNewStack, fillForRunningStack } from "../../src/program/arguments/unknown-config.ts";
 import type { DeployOptions } from "../../src/program/deploy-types.ts";
@@ -150,19 +150,27 @@ describe("in a preview", () => {
     ],
     [{ one: "203.0.113.99", two: "203.0.113.12" }, /pulumi state delete/],
   ])("only a changed address is refused, and a new host is no survivor: %j", async (addresses, message) => {
-    expect(
-      String(
-        await preview(
-          () => hosts(addresses),
-          ({ sections }, state) => movedHosts(sections, state),
-        ),
-      ),
-    ).toMatch(message);
+    expect(String(await preview(() => hosts(addresses), movedAddresses))).toMatch(message);
+  });
+
+  test.each([
+    ["https://a.example.com", /^undefined$/],
+    ["https://b.example.com", /another API server[^]*pulumi state delete .*kubernetes::cluster/],
+  ])("a kubeconfig may get a new token, but no other server: %s", async (server, message) => {
+    const given = (cluster: object, token: string) => {
+      const entries = { contexts: [{ name: "x", context: { cluster: "c" } }], clusters: [{ name: "c", cluster }] };
+      return {
+        controlPlane: { context: "x", kubeconfig: JSON.stringify({ ...entries, users: [{ user: { token } }] }) },
+      };
+    };
+    const before = await resolveConfig(given({ server: "https://a.example.com" }, "old"), "test");
+    const check: Check<unknown> = (config, state) => movedAddresses(config, { ...state, record: before });
+    expect(String(await preview(() => given({ server }, "new"), check))).toMatch(message);
   });
 
   test("with another member, the way on is to replace the host", async () => {
-    const check: Check<unknown> = ({ sections }, state) =>
-      movedHosts(sections, { ...state, urns: [...urns, "Command::control-plane-two-join"] });
+    const check: Check<unknown> = (config, state) =>
+      movedAddresses(config, { ...state, urns: [...urns, "Command::control-plane-two-join"] });
     expect(await preview(() => hosts({ one: "203.0.113.99", two: "203.0.113.12" }), check)).toContain(
       "npx quorum control-plane replace one --stack test",
     );

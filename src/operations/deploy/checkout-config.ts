@@ -66,7 +66,7 @@ export async function withCheckoutConfig<Given extends CommandRun>(
   work: (run: Given) => Promise<void>,
 ): Promise<number> {
   const { choice, found } = (await askCheckout(run, command === "up")) ?? {};
-  if (found?.movedHosts !== undefined) throw new Error(found.movedHosts);
+  if (found?.moved !== undefined) throw new Error(found.moved);
   if (choice !== undefined && found?.unknown !== undefined)
     return leaveToPulumi(run, command, choice, found.unknown.line);
   await work(withRecord(run, found?.record));

@@ -23,7 +23,7 @@ import { knownValue } from "../known-value.ts";
 import { ignoreStateDir, readStackState, type StackState, UnreadState } from "../project/stack-state.ts";
 import { isPulumiEngine } from "../supervisor.ts";
 import { applyConfig, configProblems, mergedSections, withValue } from "./merge-config.ts";
-import { movedHosts, warnOfUnknownHosts } from "./moved-hosts.ts";
+import { movedAddresses, warnOfUnknownHosts } from "./moved-addresses.ts";
 import { currentContext, resolveConfig, type ResolvedConfig } from "./resolve-config.ts";
 import {
   fillForNewStack,
@@ -56,7 +56,7 @@ export async function mergeConfig({ config }: DeployOptions): Promise<MergedConf
       `the program passes config to deploy(), which needs the stack's state in your Pulumi backend, and does not work with the direct engine or dev; run pulumi login, and then npx quorum up --engine cli --stack ${pulumi.getStack()}`,
     );
   const { resolved, state } = await readConfig(config);
-  const moved = state && movedHosts(resolved.sections, state);
+  const moved = state && movedAddresses(resolved, state);
   if (moved !== undefined) throw new Error(moved);
   const filled = fillUnknown(resolved, state);
   if (filled === undefined) return { unplanned: unplannedOutputs(resolved.sections) };
@@ -107,7 +107,8 @@ function readOwnState({ unknown }: ResolvedConfig): StackState | undefined {
 function derivedOwner(written: unknown, state: StackState | undefined): string | undefined {
   const [organization, project] = [pulumi.getOrganization(), pulumi.getProject()];
   const owner = `pulumi-${contentHash({ organization, project })}`;
-  const used = /"(pulumi-[0-9a-f]{16})\\?"/.exec(state?.text ?? "")?.[1];
+  // The record has it, and so have the labels of objects.
+  const used = /"quorum(?::|\.dev\/)owner\\?": ?\\?"(pulumi-[0-9a-f]{16})\\?"/.exec(state?.text ?? "")?.[1];
   return used ?? (written === undefined && state?.hasCluster !== true ? owner : undefined);
 }
 

@@ -4,7 +4,7 @@ import { argumentsVariable, type ProgramArguments, resourcesVariable } from "../
 import { addLineNumbers } from "../../config/stack-lines.ts";
 import { describeFailure } from "../../system/errors.ts";
 import type { DeployOptions } from "../deploy-types.ts";
-import { movedHosts } from "./moved-hosts.ts";
+import { movedAddresses } from "./moved-addresses.ts";
 import { outlineOf } from "./outline.ts";
 import { readConfig } from "./program-config.ts";
 import { unknownLine } from "./unknown-config.ts";
@@ -30,7 +30,7 @@ async function describeConfig(config: unknown): Promise<Partial<ProgramArguments
     return {
       record,
       unknown: unknown.length === 0 ? undefined : { line: unknownLine(unknown), isOfCluster },
-      movedHosts: state && movedHosts(record.sections, state),
+      moved: state && movedAddresses(record, state),
     };
   } catch (error) {
     // A rollback does not use these values, so it must not fail for them.

@@ -29,7 +29,7 @@ export function fillForRender({ sections, secrets, unknown }: ResolvedConfig): P
   return { sections: withPlaceholders(sections, unknown), secrets };
 }
 
-/** Where a key accepts a secret, it accepts any text, and no plan depends on that. */
+/** Where a key accepts a secret, it accepts any string, and no plan depends on that. */
 const takesPlaceholder = (path: ValuePath): boolean => isSecretKey(withoutPrefix(path));
 
 function withPlaceholders(sections: Sections, unknown: readonly ValuePath[]): Sections {

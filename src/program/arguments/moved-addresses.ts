@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { Sections } from "../../config/program-record.ts";
-import { list, mapOf, shellQuote, valueAt } from "../../plan/util/index.ts";
+import { kubeconfigKey, type ProgramRecord, type Sections } from "../../config/program-record.ts";
+import { attempt, list, listOf, mapOf, parseYaml, shellQuote, valueAt } from "../../plan/util/index.ts";
 import type { StackState } from "../project/stack-state.ts";
 import { mergedSections } from "./merge-config.ts";
 import { argumentName, type ResolvedConfig } from "./resolve-config.ts";
@@ -26,8 +26,37 @@ export function warnOfUnknownHosts({ unknown }: ResolvedConfig, state: StackStat
       );
 }
 
-/** Why the stack must not be deployed with these addresses: its state says that their hosts are members. Undefined if none has changed. */
-export function movedHosts(program: Sections, state: StackState): string | undefined {
+/** Why the stack must not be deployed: its state describes the machines at other addresses. Undefined if none has changed. */
+export const movedAddresses = (program: ProgramRecord, state: StackState): string | undefined =>
+  movedHosts(program.sections, state) ?? movedCluster(program, state);
+
+/** For another API server, Pulumi would replace every object, and delete it from the cluster that has the data. */
+function movedCluster(program: ProgramRecord, { record, hasCluster }: StackState): string | undefined {
+  const now = serverOf(program);
+  const before = now === undefined || record === undefined || !hasCluster ? undefined : serverOf(record);
+  if (before === undefined || before === now) return undefined;
+  const stack = pulumi.getStack();
+  return [
+    "config.controlPlane.kubeconfig of deploy() names another API server than the one that the stack was deployed to",
+    `No object was changed. To move to a new cluster, delete cluster.${stack}.yaml if you have one, ${forget(`urn:pulumi:${stack}::${pulumi.getProject()}::pulumi:providers:kubernetes::cluster`)}`,
+  ].join("\n");
+}
+
+/** The API server of a kubeconfig that the program has given; undefined if it cannot be decrypted. */
+function serverOf(record: ProgramRecord): unknown {
+  const kubeconfig = mapOf(attempt(() => parseYaml(record.secrets[kubeconfigKey] ?? "", "the kubeconfig")));
+  const entry = (kind: string, name: unknown): unknown =>
+    listOf(kubeconfig[`${kind}s`])
+      .map(mapOf)
+      .find((item) => item["name"] === name)?.[kind];
+  const context = entry("context", valueAt(mergedSections(record.sections), ["quorum:controlPlane", "context"]));
+  return mapOf(entry("cluster", mapOf(context)["cluster"]))["server"];
+}
+
+const forget = (urn: string): string =>
+  `let Pulumi forget the old cluster, deploy again, and restore your backups:\n  pulumi state delete --stack ${pulumi.getStack()} --target-dependents --force ${shellQuote(urn)}`;
+
+function movedHosts(program: Sections, state: StackState): string | undefined {
   const sections = mergedSections(program);
   const moved = recordedAddresses(state).flatMap(([host, before]) => {
     const now = valueAt(program, addressPath(host));
@@ -43,7 +72,7 @@ export function movedHosts(program: Sections, state: StackState): string | undef
   const controlPlane = state.urns.find((urn) => urn.endsWith(":ControlPlane::control-plane")) ?? "";
   const wayOn = hasSurvivor
     ? `run ${list(moved.map(({ host }) => `npx quorum control-plane replace ${host} ${stack}`))}`
-    : `let Pulumi forget its cluster, deploy again, and restore your backups:\n  pulumi state delete ${stack} --target-dependents --force ${shellQuote(controlPlane)}`;
+    : forget(controlPlane);
   return [
     ...moved.map(
       ({ host, before, now }) =>
