@@ -44,12 +44,13 @@ export = () =>
     config: {
       controlPlane: { kubeconfig: cluster.kubeconfigJson },
       images: { registry: repository.repositoryUrl.apply((url) => url.split("/")[0]) },
-      services: {
-        web: {
-          env: { PGHOST: database.address, PGUSER: database.username, PGDATABASE: database.dbName },
-          secrets: { env: { PGPASSWORD: password } },
-          outbound: [{ subnet: vpc.cidrBlock, port: database.port }],
-        },
+      services: { web: { outbound: [{ subnet: vpc.cidrBlock, port: database.port }] } },
+    },
+    // Unlike config, these variables follow the database in a rollback too.
+    services: {
+      web: {
+        env: { PGHOST: database.address, PGUSER: database.username, PGDATABASE: database.dbName },
+        secrets: { env: { PGPASSWORD: password } },
       },
     },
     // The kubeconfig exists before the nodes do.

@@ -122,6 +122,19 @@ test("render names an unknown value of the config once", async () => {
   expect([code, text.match(/web\.replicas of deploy\(\) is only known/g)?.length], text).toEqual([0, 1]);
 });
 
+test.each([
+  ["{ kubeconfig: later }", { mode: "existing" }],
+  [
+    "{ hosts: { one: { address: later } } }",
+    { mode: "kubeadm", kubernetesVersion: "1.37.0", clusterName: "shop", ssh: { agent: true } },
+  ],
+])("a stack whose cluster is not created yet renders: %s", async (given, controlPlane) => {
+  const program = `const later = new pulumi.StackReference("cloud").getOutput("x");\n${withConfig(`{ controlPlane: ${given} }`)}`;
+  const rendered = await run("render --out out", program, { controlPlane, platform: "owned" });
+  expect(rendered).toMatchObject({ code: 0, text: expect.stringContaining("an example") });
+  expect(manifests(rendered)).toContain(image);
+});
+
 const isUnknown = /needs a complete render of stack live, but config\.services\.web\.replicas of deploy/;
 const incomplete = /needs a complete render of stack live, but index\.ts fails without aws:index:getZones/;
 test.each([

@@ -1,7 +1,7 @@
 import { readOptions } from "../options/options.ts";
 import { printLine } from "../../system/output.ts";
 import { namedImages } from "../../plan/features/index.ts";
-import { count } from "../../plan/util/index.ts";
+import { attempt, count } from "../../plan/util/index.ts";
 import {
   imagesOfStack,
   resolveTag,
@@ -16,7 +16,12 @@ import { createRun } from "../create-run.ts";
 /** `npx quorum pull`: pins the third-party images of a stack to the digests that their tags have now. */
 export async function pull(argv: string[]): Promise<number> {
   const options = readOptions("pull", argv);
-  const run = createRun(options);
+  const given = createRun(options);
+  // Before its first deployment, a stack lacks the values of its program.
+  const isWhole = attempt(() => given.stack.config({ allowsTags: true })) !== undefined;
+  const run = isWhole
+    ? given
+    : await (await import("../../operations/stack/rendered-config.ts")).withRenderedConfig(given, "review");
   const { stack } = run;
   const signedIn = await withPullPasswords({ ...run, stack: stack.with({ allowsTags: true }) });
   const config = signedIn.config({ secrets: "available" });

@@ -14,7 +14,7 @@ import type { Run } from "./run.ts";
 /**
  * The run for a render: with the `config` that the checkout's program passes to `deploy()`, in place of the deployed one.
  *
- * @param purpose for a review, an unknown value stays as it is deployed
+ * @param purpose for a review, an unknown value stays as it is deployed, or else gets an example
  * @throws if a value is unknown that would be deployed
  */
 export async function withRenderedConfig<Given extends Run>(
@@ -22,7 +22,7 @@ export async function withRenderedConfig<Given extends Run>(
   purpose: "review" | "deployment",
 ): Promise<Given> {
   const found = hasOwnCode(workspace) ? await findConfig(run) : undefined;
-  const deployed = run.stack.options.source.program;
+  const { program: deployed, values, written = values } = run.stack.options.source;
   if (found === undefined || (found.record ?? deployed) === undefined) return run;
   const { record, unknown } = found;
   if (purpose === "deployment" && unknown.length > 0)
@@ -30,9 +30,11 @@ export async function withRenderedConfig<Given extends Run>(
       `this command needs a complete render of stack ${run.stack.name}, but ${unknownLine(unknown)}; pass a plain value there, or deploy with pulumi up or npx quorum up`,
     );
   const program = record && {
-    sections: unknown
-      .filter((path) => valueAt(deployed?.sections, path) !== undefined)
-      .reduce((all, path) => withValue(all, path, valueAt(deployed?.sections, path)), record.sections),
+    sections: unknown.flatMap(neededFor).reduce((all, path, index) => {
+      const isGiven = [all, written].some((sections) => valueAt(sections, path) !== undefined);
+      const value = valueAt(deployed?.sections, path) ?? (isGiven ? undefined : exampleOf(path, index));
+      return value === undefined ? all : withValue(all, path, value);
+    }, record.sections),
     // A render must not replace the file of the deployed kubeconfig.
     secrets: withoutKeys(record.secrets, kubeconfigKey),
   };
@@ -42,6 +44,17 @@ export async function withRenderedConfig<Given extends Run>(
       `warning: ${unknownLine(unknown)}; if the stack needs that, deploy it once, and run pulumi login before you render it`,
     );
   return { ...run, stack };
+}
+
+/** The content of a kubeconfig also gives the context. */
+const neededFor = (path: ValuePath): ValuePath[] =>
+  path.join(".") === kubeconfigKey ? [path, ["quorum:controlPlane", "context"]] : [path];
+
+/** A value that leads nowhere, for the keys without which no stack can be rendered. */
+function exampleOf(path: ValuePath, index: number): string | undefined {
+  const key = path.join(".");
+  if (/^quorum:controlPlane\.hosts\..+\.address$/.test(key)) return `192.0.2.${index + 1}`;
+  return { "quorum:controlPlane.context": "unknown", "quorum:images.registry": "registry.invalid" }[key];
 }
 
 interface Found {

@@ -25,7 +25,10 @@ export function onUnknownConfig(listen: (paths: readonly ValuePath[]) => void): 
 /** The record for a render, whose command has already merged the values of the last deployment. */
 export function fillForRender({ sections, secrets, unknown }: ResolvedConfig): ProgramRecord {
   if (listener !== undefined) listener(unknown);
-  else void pulumi.log.warn(`${unknownLine(unknown)}, so this render has what was last deployed, or leaves that out`);
+  else
+    void pulumi.log.warn(
+      `${unknownLine(unknown)}, so this render has what was last deployed, an example, or nothing there`,
+    );
   return { sections: withPlaceholders(sections, unknown), secrets };
 }
 

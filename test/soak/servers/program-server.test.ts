@@ -78,10 +78,11 @@ beforeAll(async () => {
       volumes: { data: { mountPath: "/var/lib/postgresql", storageGiB: 1, backup: true } },
     },
     "backup/repository": "s3:https://s3.example.com:9000/quorum-prod/volumes",
-    "images/digests": "allowed",
     ...backupDifferences(),
   });
   await shop.adaptStack();
+  await shop.shown(fromGuide("quorum pull"));
+  await shop.commit();
   shop.env = {
     ...shop.env,
     ...cli.env,
