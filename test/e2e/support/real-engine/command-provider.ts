@@ -1,3 +1,5 @@
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { Provider } from "@pulumi/pulumi/provider/provider.js";
 import server from "@pulumi/pulumi/provider/server.js";
@@ -6,6 +8,7 @@ import { workspace } from "../../../../src/engine/stack-file/load-stack.ts";
 import { shellQuote } from "../../../../src/plan/util/index.ts";
 import { decode } from "../../../../src/engine/runtime/wire-format.ts";
 import { pause, type ProcessResult, runProcess } from "../../../../src/system/process.ts";
+import { inTemporaryDirectory } from "../../../../src/system/files.ts";
 
 type Connection = HostAddress & { readonly dialErrorLimit: number };
 
@@ -35,9 +38,14 @@ const marker = "command-provider";
 const longestPause = Number(process.env["QUORUM_TEST_DIAL_MILLISECONDS"] ?? 5000);
 
 /** Repeats a login that has failed for any reason. Without a private key, only the agent is asked. */
-async function runRemotely(connection: Connection, script: string, stdin: string): Promise<ProcessResult> {
+async function runRemotely(
+  connection: Connection,
+  script: string,
+  stdin: string,
+  stateDir: string,
+): Promise<ProcessResult> {
   const whole = `echo ${marker}\nbash <(printf %s ${shellQuote(script)}) < <(printf %s ${shellQuote(stdin)})`;
-  using ssh = new Ssh(workspace);
+  using ssh = new Ssh({ ...workspace, stateDir });
   for (let failures = 0; ; failures++) {
     try {
       if (connection.privateKey === undefined && !(await ssh.acceptsAgent(connection)))
@@ -60,7 +68,8 @@ async function run(inputs: Properties, last?: Command): Promise<Properties> {
     console.error("warning: PULUMI_COMMAND_STDOUT cannot be set without AcceptEnv");
   const { code, stdout, stderr } = await (connection === undefined
     ? runProcess("/bin/sh", ["-c", script], { env: environment })
-    : runRemotely(connection, script, stdin));
+    : // The real provider remembers no host key.
+      inTemporaryDirectory(join(tmpdir(), "command-"), (stateDir) => runRemotely(connection, script, stdin, stateDir)));
   if (code !== 0) throw new Error(`exited with status ${code}: running ${JSON.stringify(script)}:\n${stdout}${stderr}`);
   return { ...inputs, stdout: stdout.replace(/\n$/, ""), stderr };
 }
