@@ -127,7 +127,7 @@ describe("extra manifests", () => {
       "volumes-persistentvolumeclaim-files",
     ];
     expect(names("protect")).toEqual(retain ? withVolumes : []);
-    expect(names("retainOnDelete")).toEqual(names("protect"));
+    expect(names("retainOnDelete")).toEqual(["app-image", ...names("protect")]);
   });
 
   it("are rejected if missing, without follow-up errors about calls to them", async () => {

@@ -38,7 +38,7 @@ async function liveStack() {
   const [{ cluster, writes }, scripts] = await Promise.all([fakeKubectl(), fakeSsh()]);
   const built = join(temporaryDirectory(), "built");
   fakeProgram("ssh-keygen", "");
-  fakeProgram("docker", `touch ${built}; exit 1`);
+  fakeProgram("docker", `[ "$*" = "context inspect" ] || touch ${built}; exit 1`);
   const run = async (line: string, checkout: Checkout) => {
     const { image, version = "good", migration = version, secret = "one", addsService = false } = checkout;
     const secrets = { secrets: { env: { KEY: { secure: checkout.hasLogin ? "AAABAGNpcGhlcg==" : "unset" } } } };

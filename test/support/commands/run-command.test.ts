@@ -27,7 +27,9 @@ const renderWith = (code: string) =>
 test("a command shares no module with an earlier one", async () => {
   const markModules = `const { packageRoot } = requireQuorum("src/roots/index.ts");
 const paths = Object.keys(require(packageRoot + "/src/modules.cjs"));
-require("node:fs").writeFileSync("marks.json", JSON.stringify(paths.map((path) => [path, requireQuorum(path).mark === true])));
+// A render runs its program twice.
+if (!require("node:fs").existsSync("marks.json"))
+  require("node:fs").writeFileSync("marks.json", JSON.stringify(paths.map((path) => [path, requireQuorum(path).mark === true])));
 for (const path of paths) requireQuorum(path).mark = true;`;
   expect((await renderWith(markModules)).code).toBe(0);
   const { root } = await renderWith(markModules);
