@@ -17,6 +17,7 @@ import { isRollback, keepsJobs } from "../config/rollback-run.ts";
 import { isPulumiEngine } from "./supervisor.ts";
 import { suspendJobs } from "./suspend-jobs.ts";
 import { useMeasuredRequests } from "./measured-requests.ts";
+import { afterNamespaces } from "./after-namespaces.ts";
 
 interface TransformationInputs {
   readonly services: CreatedServices;
@@ -31,6 +32,7 @@ export function objectTransformations(
 ): pulumi.ResourceTransformation[] {
   const { stack, config, detected } = context;
   return [
+    afterNamespaces(),
     services.collect,
     isRollback(pulumi.runtime.allConfig()) &&
       suspendJobs(Object.keys(config.jobs), keepsJobs(pulumi.runtime.allConfig())),
