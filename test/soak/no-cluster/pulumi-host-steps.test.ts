@@ -7,7 +7,7 @@ import { fakeProgram } from "../../support/fake-program.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
 import { sourceCopy } from "../../support/installed-copy.ts";
 import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
-import { temporaryDirectory } from "../../support/temporary-files.ts";
+import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
 import { isMapping, withoutKeys } from "../../../src/plan/util/index.ts";
 
 /*
@@ -45,6 +45,8 @@ async function openStack(acceptsAgent: boolean, isBuilt = false) {
   for (const name of ["command", "docker"])
     fakeProgram(`pulumi-resource-${name}`, `exec node ${standIn(`${name}-provider.ts`)} "$@"`);
   fakeProgram("pulumi-resource-kubernetes", `exec node -e '${provider}' -- "$@"`);
+  // Providers run in the directory of the program, which is outside the clones here.
+  const context = temporaryWorkspace({ Dockerfile: "FROM scratch\nUSER 1000\n" }).root;
   const backend = temporaryDirectory();
   const env = {
     ...{
@@ -75,14 +77,13 @@ async function openStack(acceptsAgent: boolean, isBuilt = false) {
         hosts,
         certSans,
       },
-      images: { registry: registry.host, ...images, ...(isBuilt && { builds: { web: { context: "web" } } }) },
+      images: { registry: registry.host, ...images, ...(isBuilt && { builds: { web: { context } } }) },
       services: { web: { image: isBuilt ? "web" : image, port: 8080, env: { VERSION } } },
       monitoring: { prometheus: { enabled: false }, metricsServer: { enabled: false } },
     };
     const files = {
       "Pulumi.live.yaml": stack,
       "cluster.live.yaml": "format: 1\n",
-      "web/Dockerfile": "FROM scratch\nUSER 1000\n",
     };
     const result = await runInClone(
       `${line} --stack live`,
