@@ -46,7 +46,7 @@ async function openStack(acceptsAgent: boolean, isBuilt = false) {
     fakeProgram(`pulumi-resource-${name}`, `exec node ${standIn(`${name}-provider.ts`)} "$@"`);
   fakeProgram("pulumi-resource-kubernetes", `exec node -e '${provider}' -- "$@"`);
   // Providers run in the directory of the program, which is outside the clones here.
-  const context = temporaryWorkspace({ Dockerfile: "FROM scratch\nUSER 1000\n" }).root;
+  const context = join(temporaryWorkspace({ "web/Dockerfile": "FROM scratch\nUSER 1000\n" }).root, "web");
   const backend = temporaryDirectory();
   const env = {
     ...{
