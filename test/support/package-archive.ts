@@ -6,6 +6,8 @@ import { withLock } from "../../src/system/lock.ts";
 import { ensureDir, packageRoot, stateDir } from "../../src/system/paths.ts";
 import { run } from "../../src/system/run.ts";
 import { buildVersion } from "../../tools/package/version.ts";
+import { shellQuote } from "../../src/plan/util/index.ts";
+import { UserRepository } from "./user-repository.ts";
 
 /** The files that the build reads. The lock file stands for the installed packages. */
 const sources = [
@@ -38,5 +40,17 @@ export async function packageArchive(): Promise<string> {
       renameSync(join(cwd, (await run("npm", ["pack", "./dist", "--offline", "--silent"], { cwd })).trim()), archive);
     });
   });
+  return archive;
+}
+
+/** The package of an earlier commit as an archive. It is built once. */
+export async function earlierArchive(commit: string): Promise<string> {
+  const archive = join(ensureDir(stateDir), `test-earlier-${commit}.tgz`);
+  if (existsSync(archive)) return archive;
+  const script = `git clone --quiet --no-checkout "$1" . && git checkout --quiet "$2" && npm run build && npm pack ./dist && mv quorum-*.tgz "$3"`;
+  const old = new UserRepository("old");
+  await old
+    .shell(`set -- ${[packageRoot, commit, archive].map(shellQuote).join(" ")}; ${script}`)
+    .finally(() => old.remove());
   return archive;
 }

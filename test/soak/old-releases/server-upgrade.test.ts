@@ -1,11 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { existingHosts, stopHost } from "../../../src/local/hosts.ts";
-import { shellQuote } from "../../../src/plan/util/index.ts";
-import { packageRoot } from "../../../src/system/paths.ts";
 import { succeed } from "../../e2e/support/quorum.ts";
 import { Internet } from "../../e2e/support/rented/internet.ts";
 import { RentedServer } from "../../e2e/support/rented/servers.ts";
-import { packageArchive } from "../../support/package-archive.ts";
+import { earlierArchive, packageArchive } from "../../support/package-archive.ts";
 import { failedVisits, openPorts } from "../../e2e/support/rented/from-router.ts";
 import { provideImages } from "../../e2e/support/rented/prod-stack.ts";
 import { commands, ServerOwner } from "../../e2e/support/rented/server-owner.ts";
@@ -55,10 +53,7 @@ describe("servers that 7f5be20a has set up", () => {
     shop = new ServerOwner();
     for (const name of stopped) await stopHost(name);
     const unavailable = await provideImages("flannel");
-    await shop.shell(`git init --quiet
-    git clone --quiet --no-checkout ${shellQuote(packageRoot)} ../old
-    (cd ../old && git checkout --quiet 7f5be20a && npm run build && npm pack ./dist)
-    npm install -D ../old/quorum-*.tgz`);
+    await shop.shell(`git init --quiet && npm install -D ${await earlierArchive("7f5be20a")}`);
     await internet.start();
     await internet.startAccounts();
     for (const server of servers) await server.create();

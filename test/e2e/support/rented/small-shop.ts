@@ -89,11 +89,11 @@ export class SmallShop extends ServerOwner {
     this.env = { DOCKER_HOST: `unix://${this.directory}/no.sock` };
   }
 
-  /** Writes the app, installs quorum, and gets the images that `Internet` serves. */
-  async create(): Promise<void> {
+  /** Writes the app, installs quorum, and gets the images that `Internet` serves. @param archive another package than this checkout's */
+  async create(archive?: string): Promise<void> {
     this.write(files);
     const installed = this.shell(`npm install --prefix ../driver pg@8.23.1 && mv ../driver/node_modules app/vendor
-git init --quiet && npm install -D ${await packageArchive()}`);
+git init --quiet && npm install -D ${archive ?? (await packageArchive())}`);
     await Promise.all([installed, provideServerImages()]);
   }
 
