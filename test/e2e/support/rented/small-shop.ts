@@ -144,6 +144,13 @@ git init --quiet && npm install -D ${archive ?? (await packageArchive())}`);
     return clone;
   }
 
+  /** The same with this checkout's packages, which saves their installation. */
+  async quickClone(): Promise<SmallShop> {
+    const clone = new SmallShop();
+    await clone.shell(`git clone --quiet ${this.directory} . && cp -al ${this.directory}/node_modules .`);
+    return clone;
+  }
+
   override typed(lines: string): Promise<string> {
     return super.typed(`export SSL_CERT_FILE=${file("site.crt")}\n${lines}`);
   }
