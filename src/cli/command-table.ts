@@ -306,11 +306,16 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   credentials: {
     group: "review",
-    summary: "create or revoke a kubeconfig with which CI can deploy a stack, or only preview it",
+    summary: "give a person or CI a role in a stack, list the accounts, or revoke one",
     options: cluster,
     subcommands: {
-      create: { summary: "write a kubeconfig for CI", arguments: ["deploy|preview"], options: ["out"] },
-      revoke: { summary: "make the kubeconfig of CI invalid", arguments: ["deploy|preview"], options: [] },
+      create: {
+        summary: "write a kubeconfig for a person or CI, or give groups a role",
+        arguments: ["NAME|deploy|preview"],
+        options: ["out", "role", "group"],
+      },
+      list: { summary: "list the accounts and their roles", options: ["json"] },
+      revoke: { summary: "end the access of an account", arguments: ["NAME|deploy|preview"], options: [] },
     },
     load: async () => (await import("./ci/credentials.ts")).credentials,
   },

@@ -40,7 +40,7 @@ exit "$code"`,
 export async function fakeKubectl(): Promise<{ cluster: StoredCluster; writes: string[] }> {
   const [cluster, writes] = [new StoredCluster(temporaryDirectory()), [] as string[]];
   await serveProgram("kubectl", "-f -", (args, input) => {
-    const isRead = args.some((word) => ["get", "config", "proxy", "logs", "--dry-run=server"].includes(word));
+    const isRead = args.some((word) => ["get", "can-i", "config", "proxy", "logs", "--dry-run=server"].includes(word));
     if (!isRead) writes.push(args.join(" "));
     return cluster.kubectl(args, input);
   });

@@ -2,98 +2,160 @@ import { stringify } from "yaml";
 import { systemNamespace } from "../../engine/inventory/inventory.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
-import { groupOf, identityOf, isClusterScoped, keyOf, type KubeObject } from "../../engine/runtime/objects.ts";
+import { groupOf, isClusterScoped, type KubeObject } from "../../engine/runtime/objects.ts";
 import { renderForReview } from "../../engine/session/render-program.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { programFile } from "../../program/project/entry-point.ts";
-import { ciAccountObjects, type CiPurpose } from "../../plan/security/index.ts";
-import { contentHash, list, listOf, mapOf, parseJson, valueAt } from "../../plan/util/index.ts";
+import { type Account, type Role, roles } from "../../plan/security/index.ts";
+import { list, listOf, mapOf, parseJson, planTable, valueAt } from "../../plan/util/index.ts";
 import { writePrivate } from "../../system/files.ts";
 import { pause } from "../../system/process.ts";
 import { openSession } from "../../operations/stack/open-engine.ts";
-import { readWords } from "../options/options.ts";
+import { type Options, readWords } from "../options/options.ts";
 import type { Run } from "../../operations/stack/run.ts";
-import { ciAccountName } from "../../engine/kubernetes/ci-kubeconfig.ts";
+import { accountName, ciHolders, issuerHolder } from "../../engine/kubernetes/ci-kubeconfig.ts";
 import { createRun } from "../create-run.ts";
 import { reachCluster } from "../../operations/stack/reach-cluster.ts";
 import { openStackCluster } from "../../operations/stack/open-cluster.ts";
+import { requireAccess } from "../../engine/kubernetes/require-access.ts";
+import { listAccounts, type ListedAccount, removeAccount, writeAccount } from "../../operations/access/accounts.ts";
+import { groupsHolder } from "../../operations/access/share-releases.ts";
+import { printJson, printLine } from "../../system/output.ts";
 
-const accountLabel = "quorum.dev/ci-account";
-const accountKinds = [
-  ...["ServiceAccount", "Secret"].map((kind) => ({ apiVersion: "v1", kind })),
-  ...["Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"].map((kind) => ({
-    apiVersion: "rbac.authorization.k8s.io/v1",
-    kind,
-  })),
-];
 const waitSeconds = 60;
+const reservedNames = ["pulumi", groupsHolder, issuerHolder];
 
-/** `npx quorum credentials create|revoke PURPOSE`: a kubeconfig for CI that reaches one stack, and its end. */
+/** `npx quorum credentials create | list | revoke`: the accounts with which people and CI reach one stack. */
 export async function credentials(argv: string[]): Promise<number> {
   const { subcommand, words, options } = readWords("credentials", argv);
-  const purpose = words[0] as CiPurpose;
-  const { out } = options;
-  if (subcommand === "create" && out === undefined)
-    throw new Error(`--out is missing; name the file for the kubeconfig, such as --out .quorum/${purpose}.kubeconfig`);
+  const [holder = ""] = words;
+  if (subcommand !== "list" && !/^[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?$/.test(holder))
+    throw new Error(
+      `the name is "${holder}", but it must have at most 40 lowercase letters, digits and inner hyphens; use one such as ana or on-call`,
+    );
+  const role = subcommand === "create" ? readRole(holder, options) : undefined;
+  if (role !== undefined) checkRecipient(holder, options);
   const run = createRun(options);
-  const stack = run.stack.name;
-  const undeployed = `stack ${stack} is not deployed yet; run npx quorum up --stack ${stack} once with your own account`;
-  if (!(await reachCluster(run, { mustKnow: true }))) throw new Error(undeployed);
+  if (!(await reachCluster(run, { mustKnow: true }))) throw undeployed(run);
   const { config, kubectl } = await openStackCluster(run.stack, { mustOwn: true });
-  if (config.owner === undefined) throw new Error(undeployed);
-  const name = ciAccountName(purpose, stack, config.owner);
-  const labels = { [accountLabel]: labelValueOf(name) };
-  const existing = await kubectl.listByLabel(accountKinds, `${accountLabel}=${labels[accountLabel]}`);
-  if (out === undefined) {
-    await kubectl.remove(existing.map(identityOf), waitSeconds);
-    run.log(`stack ${stack} ${existing.length === 0 ? "has no" : "no longer has"} credentials for ${purpose}`);
+  if (config.owner === undefined) throw undeployed(run);
+  const id = { stack: run.stack.name, owner: config.owner };
+  if (subcommand === "list") {
+    printAccounts(await listAccounts(kubectl, id), options);
     return 0;
   }
-  const { namespaces, resources } = await reachOf(run, kubectl);
-  const found = await kubectl.get(
-    [systemNamespace, ...(namespaces ?? [])].map((each) => ({ apiVersion: "v1", kind: "Namespace", name: each })),
-  );
-  if (found.length <= (namespaces?.length ?? 0)) throw new Error(undeployed);
-  const objects = ciAccountObjects({ name, labels, purpose, systemNamespace, namespaces, resources }) as KubeObject[];
-  await kubectl.apply(objects, { dryRun: false });
-  const keys = new Set(objects.map((object) => keyOf(identityOf(object))));
-  await kubectl.remove(
-    existing.map(identityOf).filter((identity) => !keys.has(keyOf(identity))),
-    waitSeconds,
-  );
-  writePrivate(out, await kubeconfigOf(kubectl, name));
-  run.log(`${out} ${describe(purpose, namespaces)}`);
-  run.log(
-    `store it as the secret KUBECONFIG of ${purpose === "deploy" ? `the environment ${stack}` : `the environments ${stack}-preview and ${stack}-drift`}, and delete the file`,
-  );
-  run.log(`it does not expire; to end it: npx quorum credentials revoke ${purpose} --stack ${stack}`);
+  const verb = role === undefined ? "delete" : "patch";
+  await requireAccess(kubectl, [
+    { verb, resource: "clusterrolebindings" },
+    { verb, resource: "secrets", namespace: systemNamespace },
+  ]);
+  const name = accountName(holder, id.stack, id.owner);
+  if (role !== undefined) await create(run, kubectl, { holder, name, role });
+  else if (await removeAccount(kubectl, name)) run.log(`stack ${id.stack} no longer has credentials for ${holder}`);
+  else if (ciHolders.includes(holder)) run.log(`stack ${id.stack} has no credentials for ${holder}`);
+  // After a typing error, the person would keep their access.
+  else
+    throw new Error(
+      `stack ${id.stack} has no credentials for ${holder}; npx quorum credentials list --stack ${id.stack} has the names`,
+    );
   return 0;
 }
 
-/** A label's value has at most 63 characters. */
-const labelValueOf = (name: string): string =>
-  name.length <= 63 ? name : `${name.slice(0, 46)}-${contentHash({ name }).slice(0, 16)}`;
+const undeployed = ({ stack: { name } }: Run): Error =>
+  new Error(`stack ${name} is not deployed yet; run npx quorum up --stack ${name} once with your own account`);
 
-function describe(purpose: CiPurpose, namespaces: readonly string[] | undefined): string {
+function readRole(holder: string, options: Options): Role {
+  if (reservedNames.includes(holder)) throw new Error(`the name ${holder} is reserved for quorum; choose another`);
+  const own = ciHolders.includes(holder) ? holder : undefined;
+  const given = options.role ?? own;
+  const role = roles.find((each) => each === given);
+  if (role === undefined)
+    throw new Error(`--role is ${given === undefined ? "missing" : `"${given}"`}; set it to ${list(roles, "or")}`);
+  if (own !== undefined && (role !== own || options.group !== undefined))
+    throw new Error(`the name ${holder} is for CI's token with the role ${holder}; choose another`);
+  return role;
+}
+
+function checkRecipient(holder: string, { out, group: groups }: Options): void {
+  if (groups === undefined && out === undefined)
+    throw new Error(`--out is missing; name the file for the kubeconfig, such as --out .quorum/${holder}.kubeconfig`);
+  if (groups !== undefined && out !== undefined)
+    throw new Error(
+      "--out is set, but the members of a --group log in with their own kubeconfig; remove one of the two",
+    );
+  const builtIn = groups?.find((group) => group.startsWith("system:"));
+  if (builtIn !== undefined)
+    throw new Error(
+      `--group is "${builtIn}", but that is a built-in group of Kubernetes; use one of your identity provider`,
+    );
+}
+
+function printAccounts(accounts: readonly ListedAccount[], { stack, json }: Options): void {
+  if (json) return printJson({ stack, accounts });
+  const rows = accounts.map(({ name, role, groups, created }) => [
+    name,
+    name === groupsHolder ? "as in the stack file" : role,
+    groups.length === 0 ? "a token" : `members of ${list(groups)}`,
+    created.slice(0, 10),
+  ]);
+  printLine(
+    rows.length === 0
+      ? `stack ${stack} has no credentials`
+      : planTable(["name", "role", "for", "created"], rows, "text"),
+  );
+}
+
+async function create(
+  run: Run<Options>,
+  kubectl: Kubectl,
+  { holder, name, role }: Pick<Account, "name" | "role"> & { readonly holder: string },
+): Promise<void> {
+  const { stack, out, group: groups } = run.options;
+  const { platform, controlPlane } = run.stack.config();
+  const { namespaces, resources } = await reachOf(run, kubectl, role);
+  const found = await kubectl.get(
+    [systemNamespace, ...(namespaces ?? [])].map((each) => ({ apiVersion: "v1", kind: "Namespace", name: each })),
+  );
+  if (found.length <= (namespaces?.length ?? 0)) throw undeployed(run);
+  const ownsCluster = platform === "owned";
+  const existed = await writeAccount(kubectl, { name, role, groups, namespaces, resources, ownsCluster });
+  if (out === undefined) run.log(`each member of ${list(groups ?? [])} ${describe(role, namespaces)}`);
+  else {
+    writePrivate(out, await kubeconfigOf(kubectl, name));
+    run.log(`${out} ${describe(role, namespaces)}`);
+    if (existed) run.log(`earlier kubeconfigs of ${holder} stay valid, with the same permissions`);
+    const path = controlPlane.mode === "existing" ? controlPlane.kubeconfig : undefined;
+    run.log(
+      ciHolders.includes(holder)
+        ? `store it as the secret KUBECONFIG of ${role === "deploy" ? `the environment ${stack}` : `the environments ${stack}-preview and ${stack}-drift`}, and delete the file`
+        : `give it to ${holder}, who ${path === undefined ? "sets KUBECONFIG to its path" : `saves it as ${path}`}, and delete your copy`,
+    );
+  }
+  run.log(`it does not expire; to end it: npx quorum credentials revoke ${holder} --stack ${stack}`);
+}
+
+function describe(role: Role, namespaces: readonly string[] | undefined): string {
   const where =
     namespaces === undefined
       ? "the whole cluster, as the stack has objects for all of it"
       : `the namespace${namespaces.length === 1 ? "" : "s"} ${list(namespaces)}`;
-  return purpose === "deploy"
-    ? `can change everything in ${where}`
-    : `can read ${where}; it can read no Secret, and change nothing`;
+  if (role === "deploy") return `can change everything in ${where}`;
+  return role === "preview"
+    ? `can read ${where}; it can read no Secret, and change nothing`
+    : `has the role ${role} in ${where}`;
 }
 
-/** The namespaces and the resources of a stack's objects. */
-async function reachOf(
-  run: Run,
-  kubectl: Kubectl,
-): Promise<Pick<Parameters<typeof ciAccountObjects>[0], "namespaces" | "resources">> {
+/** The namespaces and the resources of a stack's objects, as far as a role applies to them. */
+async function reachOf(run: Run, kubectl: Kubectl, role: Role): Promise<Pick<Account, "namespaces" | "resources">> {
   const { config } = await openSession(run, "available");
   const rendered = await renderForReview({ config, program: programFile(workspace), log: () => undefined });
+  const objects = rendered.objects.map(({ object }) => object);
+  if (role !== "deploy" && role !== "preview") {
+    const defined = objects.filter(({ kind, metadata }) => kind === "Role" && metadata.name === `quorum-${role}`);
+    return { namespaces: defined.flatMap(({ metadata }) => metadata.namespace ?? []), resources: [] };
+  }
   if (rendered.isPartial === true)
     run.log(`warning: the account may lack rights for the program's own objects: ${rendered.note ?? ""}`);
-  const objects = rendered.objects.map(({ object }) => object);
   const own = objects.flatMap(({ kind, metadata }) => (kind === "Namespace" ? metadata.name : []));
   const isOutside = (object: KubeObject) =>
     object.kind !== "Namespace" && (isClusterScoped(object) || !own.includes(object.metadata.namespace ?? ""));

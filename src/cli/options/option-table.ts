@@ -47,6 +47,17 @@ export const optionTable = {
     help: "for objects of this stack without an owner: adopt them, or leave them unchanged",
   },
   out: { type: "string", value: "FILE", help: "the output file" },
+  role: {
+    type: "string",
+    value: "viewer|developer|operator|deploy|preview",
+    help: "the role of the account (default for deploy and preview: their name)",
+  },
+  group: {
+    type: "string",
+    multiple: true,
+    value: "NAME",
+    help: "give the role to this group of the identity provider, instead of a token; repeat it for several",
+  },
   for: {
     type: "string",
     value: "argocd|flux|kubectl",

@@ -27,6 +27,16 @@ export interface ApplyOptions {
   readonly force?: boolean;
 }
 
+/** A request that an account may or may not make. */
+export interface Permission {
+  readonly verb: string;
+  /** `TYPE` or `TYPE/NAME`. */
+  readonly resource: string;
+  readonly subresource?: string;
+  /** @default the whole cluster */
+  readonly namespace?: string | undefined;
+}
+
 const fieldManager = "quorum";
 /** From this number of objects of a kind in a namespace on, a list is cheaper than a request for each. */
 const listFrom = 50;
@@ -192,6 +202,14 @@ export class Kubectl extends KubectlClient {
       if (performance.now() > ends) throw new Error(stillExists(left, timeoutSeconds));
       remaining = left.map(identityOf);
     }
+  }
+
+  /** Whether the API server says that this account lacks a permission. Without an answer, the request itself reports the reason. */
+  async denies({ verb, resource, subresource, namespace }: Permission): Promise<boolean> {
+    const scope = namespace === undefined ? ["-A"] : ["-n", namespace];
+    const part = subresource === undefined ? [] : [`--subresource=${subresource}`];
+    const { stdout } = await this.run(["auth", "can-i", verb, resource, ...scope, ...part], { timeoutSeconds: 5 });
+    return /^no\b/.test(stdout);
   }
 
   protected override failure(stderr: string): Error {

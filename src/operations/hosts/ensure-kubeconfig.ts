@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { stackAccess } from "../../engine/kubernetes/cluster-access.ts";
 import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { Interrupted } from "../../system/errors.ts";
+import { adoptIssuerLogin } from "./issuer-login.ts";
 
 /** Why a checkout has no kubeconfig of the stack's own servers. */
 interface MissingKubeconfig {
@@ -26,6 +27,7 @@ export async function ensureKubeconfig(stack: Stack): Promise<MissingKubeconfig 
   const attempt = attempts.get(stack.options.source) ?? askHosts(stack);
   attempts.set(stack.options.source, attempt);
   const reason = await attempt;
+  if (reason.isUnread && !exists()) adoptIssuerLogin(stack);
   return exists() ? undefined : reason;
 }
 
@@ -33,7 +35,7 @@ export async function ensureKubeconfig(stack: Stack): Promise<MissingKubeconfig 
 async function askHosts(stack: Stack): Promise<MissingKubeconfig> {
   const { fetchKubeconfig } = await import("./fetch-kubeconfig.ts");
   const unread = (reason: string): MissingKubeconfig => ({
-    reason: `the kubeconfig of stack ${stack.name} cannot be read from its hosts: ${reason}`,
+    reason: `the kubeconfig of stack ${stack.name} cannot be read from its hosts: ${reason}\nwithout SSH access, set KUBECONFIG to a file from an administrator's npx quorum credentials create`,
     isUnread: true,
   });
   try {

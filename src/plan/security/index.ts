@@ -15,4 +15,5 @@ export { hasUserNamespaces, rootProblems, rootWorkloads, type RuntimeNode } from
 export { securityProblems } from "./security-checks.ts";
 export { admits, planSecurity, remoteDenials } from "./security.ts";
 export { type PodSource, refusedPodsWarning } from "./refused-pods.ts";
-export { ciAccountObjects, type CiPurpose } from "./ci-account.ts";
+export { type Account, accountObjects } from "./accounts.ts";
+export { type Role, roles, rolesFor } from "./roles.ts";

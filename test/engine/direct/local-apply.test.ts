@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { applyLocally } from "../../../src/engine/planner/local-apply.ts";
 import { diffObjects, showChange } from "../../../src/engine/runtime/object-diff.ts";
-import { ciAccountObjects } from "../../../src/plan/security/index.ts";
+import { accountObjects } from "../../../src/plan/security/index.ts";
 import { object } from "../../support/engine-objects.ts";
 
 const container = {
@@ -70,10 +70,10 @@ test.each([[["shop"]], [undefined]])(
   "the account for previews of the namespaces %j writes nothing, and reads no Secret",
   (namespaces) => {
     const resources = ["secrets", "services"].map((name) => ({ group: "", name }));
-    const objects = ciAccountObjects({
+    const objects = accountObjects({
       name: "ci",
       labels: {},
-      purpose: "preview",
+      role: "preview",
       systemNamespace: "system",
       namespaces,
       resources,

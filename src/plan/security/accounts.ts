@@ -1,0 +1,106 @@
+import type { ChartObject } from "../objects/index.ts";
+import { clusterRules, namespaceRules, type Rule } from "./access-roles.ts";
+import type { Role } from "./roles.ts";
+
+/** Someone who has a role in a stack. */
+export interface Account {
+  /** Name of the ServiceAccount, with which the names of all its other objects start. */
+  readonly name: string;
+  /** Labels of these objects, by which they are listed and revoked. */
+  readonly labels: Readonly<Record<string, string>>;
+  readonly role: Role;
+  /** Groups of the identity provider that get the role. @default a ServiceAccount with a token gets it */
+  readonly groups?: readonly string[] | undefined;
+  /** The namespace of inventories and releases. No stack has pods there, which could mount the account's token. */
+  readonly systemNamespace: string;
+  /** The namespaces in which it has the role; undefined for the whole cluster. */
+  readonly namespaces: readonly string[] | undefined;
+  /** The resources of the stack's objects. */
+  readonly resources: readonly { readonly group: string; readonly name: string }[];
+  /** Whether the stack owns the cluster, whose nodes its operators then read. @default false */
+  readonly ownsCluster?: boolean;
+}
+
+const rbac = "rbac.authorization.k8s.io";
+const read = ["get", "list", "watch"];
+
+/** What quorum reads to identify a cluster, and to check a stack against it. */
+const clusterFacts: readonly Rule[] = [
+  { apiGroups: [""], resources: ["namespaces", "nodes"], verbs: read },
+  { apiGroups: ["storage.k8s.io"], resources: ["storageclasses"], verbs: read },
+  { apiGroups: ["networking.k8s.io"], resources: ["ingressclasses"], verbs: read },
+];
+
+/** What identifies a cluster. */
+const clusterIdentity = { apiGroups: [""], resources: ["namespaces"], resourceNames: ["kube-system"], verbs: ["get"] };
+
+function systemRules(role: Role): Rule[] {
+  const verbs = role === "deploy" ? [...read, "create", "update", "patch", "delete"] : read;
+  return [
+    { apiGroups: [""], resources: ["configmaps"], verbs },
+    { apiGroups: ["coordination.k8s.io"], resources: ["leases"], verbs },
+    // A deployment compares the groups that read the releases with those of the stack file.
+    ...(role === "deploy" ? [{ apiGroups: [rbac], resources: ["rolebindings"], verbs: ["get"] }] : []),
+  ];
+}
+
+function rulesInCluster({ role, ownsCluster = false }: Account): readonly Rule[] {
+  if (role === "deploy" || role === "preview") return clusterFacts;
+  return role === "operator" && ownsCluster ? clusterRules : [clusterIdentity];
+}
+
+/** The permissions of an account. Without groups, also its ServiceAccount and the Secret of its token. */
+export function accountObjects(account: Account): ChartObject[] {
+  const { name, labels, role, groups, systemNamespace, namespaces, resources } = account;
+  const metadata = (namespace: string | undefined, own = name) => ({
+    name: own,
+    labels,
+    ...(namespace && { namespace }),
+  });
+  const kindOf = (namespace: string | undefined) => (namespace === undefined ? "ClusterRole" : "Role");
+  const binding = (namespace: string | undefined, roleRef: object, own = name) => ({
+    apiVersion: `${rbac}/v1`,
+    kind: `${kindOf(namespace)}Binding`,
+    metadata: metadata(namespace, own),
+    roleRef: { apiGroup: rbac, ...roleRef },
+    subjects: groups?.map((group) => ({ apiGroup: rbac, kind: "Group", name: group })) ?? [
+      { kind: "ServiceAccount", name, namespace: systemNamespace },
+    ],
+  });
+  const grant = (namespace: string | undefined, rules: readonly Rule[], own = name) => [
+    { apiVersion: `${rbac}/v1`, kind: kindOf(namespace), metadata: metadata(namespace, own), rules },
+    binding(namespace, { kind: kindOf(namespace), name: own }, own),
+  ];
+  const viewer = [
+    ...namespaceRules("viewer", "apps", true),
+    ...resources
+      .filter((resource) => resource.group !== "" || resource.name !== "secrets")
+      .map((resource) => ({ apiGroups: [resource.group], resources: [resource.name], verbs: read })),
+  ];
+  const token = [
+    {
+      apiVersion: "v1",
+      kind: "ServiceAccount",
+      metadata: metadata(systemNamespace),
+      automountServiceAccountToken: false,
+    },
+    {
+      apiVersion: "v1",
+      kind: "Secret",
+      type: "kubernetes.io/service-account-token",
+      metadata: { ...metadata(systemNamespace), annotations: { "kubernetes.io/service-account.name": name } },
+    },
+  ];
+  const inStack = (namespace: string | undefined): ChartObject[] => {
+    if (role === "preview") return grant(namespace, viewer);
+    // A stack creates Roles and sets the labels of its namespaces, so its deployment needs every permission there.
+    if (role === "deploy") return [binding(namespace, { kind: "ClusterRole", name: "cluster-admin" })];
+    return [binding(namespace, { kind: "Role", name: `quorum-${role}` })];
+  };
+  return [
+    ...(groups === undefined ? token : []),
+    ...grant(systemNamespace, systemRules(role)),
+    ...grant(undefined, rulesInCluster(account), `${name}.cluster`),
+    ...(namespaces ?? [undefined]).flatMap(inStack),
+  ];
+}
