@@ -113,6 +113,8 @@ export async function runCommandLine(commands: Commands): Promise<void> {
     process.stderr.write(
       `${paint(["bold", "red"], "quorum:", process.stderr)} ${describeFailure(addLineNumbers(error), process.env["QUORUM_DEBUG"] === "1")}\n`,
     );
+    if ((await import("../system/kubectl-errors.ts")).isForbidden(error))
+      process.stderr.write(`${(await import("./role-advice.ts")).roleAdvice(process.argv.slice(2))}\n`);
     if (await mayBeInProgram(error))
       process.stderr.write(
         "if your program passes a missing value to deploy(), this command needs pulumi login, and a stack that is deployed\n",

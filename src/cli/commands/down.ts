@@ -11,15 +11,19 @@ import { withoutClusterSecrets } from "../../operations/secrets/kept-secrets.ts"
 import { selectEngine } from "../../operations/deploy/steps.ts";
 import { printLine } from "../../system/output.ts";
 import { createRun } from "../create-run.ts";
+import { requireDeployAccess } from "../../operations/access/deploy-access.ts";
+import { unshareReleases } from "../../operations/access/share-releases.ts";
 
 /** `npx quorum down`: deletes all objects that a stack created, except for protected and retained ones. */
 export async function down(argv: string[]): Promise<number> {
   const options = readOptions("down", argv);
   using _progress = showProgress(options);
   const onCluster = await chooseCluster(createRun(options, printLine, printLine));
+  await requireDeployAccess(onCluster);
   await guardEphemeral(onCluster);
   const run = await selectEngine(onCluster);
   await destroy(run);
+  await unshareReleases(run);
   await removeReleases(run);
   return 0;
 }

@@ -1,6 +1,7 @@
 import { podSpecOf, statusOf, trueCondition } from "../../engine/kubernetes/live-fields.ts";
 import { runLabel } from "../../engine/kubernetes/workload-pods.ts";
 import { inputFlags, readServiceCommand } from "../app/service-command.ts";
+import { requireAccess } from "../../engine/kubernetes/require-access.ts";
 
 /** `npx quorum exec`: runs a command, or a shell, in the latest running pod of a service. Exits with the command's code. */
 export async function exec(argv: string[]): Promise<number> {
@@ -17,5 +18,14 @@ export async function exec(argv: string[]): Promise<number> {
     throw new Error(`${service.name} has no running pod; npx quorum status ${rest} shows why${instead}`);
   }
   const container = [pod.metadata.name, "-n", service.namespace, "-c", podSpecOf(pod).containers[0]?.name ?? ""];
-  return kubectl.attached(["exec", ...inputFlags(), ...container, "--", ...command]);
+  const code = await kubectl.attached(["exec", ...inputFlags(), ...container, "--", ...command]);
+  // A refusal has the same code as a command that fails. Older API servers take either verb.
+  const permission = {
+    verb: "create",
+    resource: `pods/${pod.metadata.name}`,
+    subresource: "exec",
+    namespace: service.namespace,
+  };
+  if (code === 1 && (await kubectl.denies({ ...permission, verb: "get" }))) await requireAccess(kubectl, [permission]);
+  return code;
 }

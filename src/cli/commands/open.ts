@@ -7,6 +7,7 @@ import { readWords } from "../options/options.ts";
 import { printLine, printToStderr } from "../../system/output.ts";
 import { signInHint, stackFlags } from "../../operations/stack/sign-in-hint.ts";
 import { openRunningStack } from "../running/open-running.ts";
+import { requireAccess } from "../../engine/kubernetes/require-access.ts";
 
 /** `npx quorum open`: forwards a local port to a service or a dashboard until Ctrl-C. */
 export async function open(argv: string[]): Promise<number> {
@@ -21,10 +22,13 @@ export async function open(argv: string[]): Promise<number> {
       if (wanted !== undefined || !isPortTaken(error)) throw error;
       return start(undefined);
     })
-    .catch((error: unknown) => {
+    .catch(async (error: unknown) => {
       if (error instanceof Interrupted) throw error;
       if (isPortTaken(error))
         throw new Error(`--port is ${wanted}, but it is in use or not allowed; choose another, or omit it`);
+      await requireAccess(kubectl, [
+        { verb: "create", resource: "pods", subresource: "portforward", namespace: target.namespace },
+      ]);
       const fix = isService ? `status ${target.name}` : "up";
       throw new Error(
         `${target.name} cannot be opened (${(error as Error).message}); try npx quorum ${fix} --stack ${options.stack}`,

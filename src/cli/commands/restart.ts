@@ -10,6 +10,7 @@ import { printLine } from "../../system/output.ts";
 import { deployTimeoutSeconds } from "../../operations/stack/deploy-timeout.ts";
 import { createRun } from "../create-run.ts";
 import { openStackCluster } from "../../operations/stack/open-cluster.ts";
+import { requireAccess, restartPermissions } from "../../engine/kubernetes/require-access.ts";
 
 /** `npx quorum restart`: replaces the pods of services as a rollout does, and waits for the new ones. */
 export async function restart(argv: string[]): Promise<number> {
@@ -24,6 +25,7 @@ export async function restart(argv: string[]): Promise<number> {
   const workloads = members.flatMap((member) => member.workloads);
   refuseUnfinishedRestores(workloads);
   for (const member of members) refuseWithoutPods(member, options.stack);
+  await requireAccess(kubectl, restartPermissions(workloads));
   // Flux removes the fields of kubectl's own managers, which would restart the pods again.
   const manager = tool === "flux" ? ["--field-manager=flux-client-side-apply"] : [];
   const startedAt = performance.now();

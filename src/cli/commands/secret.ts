@@ -1,6 +1,11 @@
 import { refuseUnfinishedRestores } from "../../engine/inventory/data-guards.ts";
 import { readStoppedWorkloads } from "../../operations/backup/unfinished-restore.ts";
-import { listSecrets, rotateSecret, secretRunOf } from "../../operations/backup/generated-secrets.ts";
+import {
+  listSecrets,
+  rotateSecret,
+  rotationPermissions,
+  secretRunOf,
+} from "../../operations/backup/generated-secrets.ts";
 import { chooseCluster } from "../../operations/stack/choose-cluster.ts";
 import { readWords } from "../options/options.ts";
 import { positionalsOf } from "../options/usages.ts";
@@ -9,6 +14,7 @@ import { listValues } from "../../operations/secrets/list-secrets.ts";
 import { createRun } from "../create-run.ts";
 import { reachCluster } from "../../operations/stack/reach-cluster.ts";
 import { openStackCluster } from "../../operations/stack/open-cluster.ts";
+import { requireAccess } from "../../engine/kubernetes/require-access.ts";
 
 /** `npx quorum secret`: the values that users set, and the secrets that are generated in the cluster. */
 export async function secret(argv: string[]): Promise<number> {
@@ -31,7 +37,10 @@ export async function secret(argv: string[]): Promise<number> {
   if (subcommand === "rotate") refuseUnfinishedRestores(await readStoppedWorkloads(kubectl, config, options.stack));
   const run = secretRunOf(config, kubectl, options);
   if (subcommand === "list") await listSecrets(run, options.json, await listValues({ ...given, stack }));
-  else await rotateSecret(run, target, options["secret-only"]);
+  else {
+    await requireAccess(kubectl, await rotationPermissions(run, target));
+    await rotateSecret(run, target, options["secret-only"]);
+  }
   return 0;
 }
 

@@ -1,4 +1,4 @@
-import type { Kubectl } from "../kubernetes/kubectl.ts";
+import { isForbidden, type Kubectl } from "../kubernetes/kubectl.ts";
 import { getMany } from "../kubernetes/read-objects.ts";
 import { engineLabel, inventoryLabel, releaseLabel, systemNamespace } from "./inventory.ts";
 
@@ -10,5 +10,11 @@ export async function removeSystemNamespace(kubectl: Kubectl, timeoutSeconds: nu
       kind === "Lease" ||
       [inventoryLabel, releaseLabel, engineLabel].some((label) => metadata.labels?.[label] !== undefined),
   );
-  if (!inUse) await kubectl.remove([{ apiVersion: "v1", kind: "Namespace", name: systemNamespace }], timeoutSeconds);
+  if (inUse) return;
+  await kubectl
+    .remove([{ apiVersion: "v1", kind: "Namespace", name: systemNamespace }], timeoutSeconds)
+    .catch((error: unknown) => {
+      // The account of a shared stack has no rights to it.
+      if (!isForbidden(error)) throw error;
+    });
 }

@@ -13,6 +13,9 @@ import { usesSecret } from "./secret-usage.ts";
 import { printJson, printLine } from "../../system/output.ts";
 import { changePasswords, isChangeable, type SecretInNamespace, storedPasswords } from "./stored-passwords.ts";
 import type { StackArguments } from "../stack/run.ts";
+import { isForbidden, type Permission } from "../../engine/kubernetes/kubectl.ts";
+import { restartPermissions } from "../../engine/kubernetes/require-access.ts";
+import { stackNamespaces } from "../records/plan-outline.ts";
 
 type Strings = Readonly<Record<string, string>>;
 
@@ -22,6 +25,8 @@ export interface SecretRun {
   readonly stack: string;
   readonly secrets: Readonly<Record<string, GeneratedSecretSettings>>;
   readonly namespaces: Readonly<Record<string, string>>;
+  /** Those of the namespaces that the stack creates. @default all */
+  readonly existing?: readonly string[];
   /** Databases with an image of their own, by the name of their service. @default none */
   readonly engines?: Readonly<Record<string, DatabaseEngine>>;
   readonly timeoutSeconds: number;
@@ -40,7 +45,17 @@ export function secretRunOf(
   );
   const { security, namespaces } = config;
   const secrets = security.generatedSecrets;
-  return { kubectl, stack, secrets, namespaces, engines: Object.fromEntries(engines), timeoutSeconds, log: printLine };
+  const existing = stackNamespaces(config).map(({ name }) => name);
+  return {
+    kubectl,
+    stack,
+    secrets,
+    namespaces,
+    existing,
+    engines: Object.fromEntries(engines),
+    timeoutSeconds,
+    log: printLine,
+  };
 }
 
 /**
@@ -91,6 +106,15 @@ export async function rotateSecret(run: SecretRun, name: string, secretOnly = fa
   await waitForRestarts(run, restarted);
 }
 
+/** What a rotation needs. An operator can change the Secrets of the platform, but not restart its pods. */
+export async function rotationPermissions(run: SecretRun, name: string): Promise<Permission[]> {
+  const needs = (await namespacesOfSecret(run, name)).map(async (namespace) => [
+    { verb: "patch", resource: `secrets/${name}`, namespace },
+    ...restartPermissions(await usersOf(run.kubectl, namespace, name)),
+  ]);
+  return (await Promise.all(needs)).flat();
+}
+
 /** @param data in Base64 */
 export async function writeSecret(
   kubectl: KubectlCaller,
@@ -105,11 +129,14 @@ export async function writeSecret(
 
 /** The namespace of a Secret, and those that have a copy, because their pods run with more privileges. */
 export async function namespacesOfSecret(run: SecretRun, name: string): Promise<string[]> {
-  const { kubectl, stack, secrets, namespaces } = run;
+  const { secrets, namespaces, existing } = run;
   const own = find(run, name).namespace;
   const others = [namespaces["appsBaseline"], namespaces["appsPrivileged"]].filter((item) => item !== undefined);
   if (secrets[name]?.namespace !== "apps" || others.length === 0) return [own];
-  const found = await labelledSecrets(kubectl, stack);
+  const found = await labelledSecrets(
+    run,
+    others.filter((namespace) => existing?.includes(namespace) !== false),
+  );
   return [own, ...others.filter((namespace) => found.includes(`${namespace}/${name}`))];
 }
 
@@ -194,20 +221,26 @@ async function createdAt(kubectl: KubectlCaller, namespace: string, name: string
   return response.trim() === "" ? undefined : response.trim();
 }
 
-/** The stack's labeled Secrets in all namespaces, as `namespace/name`. */
-async function labelledSecrets(kubectl: KubectlCaller, stack: string): Promise<string[]> {
+/** The stack's labeled Secrets as `namespace/name`. An account that cannot list all namespaces gets those of `required`. */
+async function labelledSecrets({ kubectl, stack }: SecretRun, required: readonly string[]): Promise<string[]> {
   const path = 'jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.name}{"\\n"}{end}';
-  const response = await kubectl.call(["get", "secrets", "-A", "-l", `${generatedLabel}=${stack}`, "-o", path]);
+  const read = (...scope: string[]): Promise<string> =>
+    kubectl.call(["get", "secrets", ...scope, "-l", `${generatedLabel}=${stack}`, "-o", path]);
+  const response = await read("-A").catch(async (error: unknown) => {
+    if (!isForbidden(error)) throw error;
+    return (await Promise.all(required.map((namespace) => read("-n", namespace)))).join("\n");
+  });
   return response.split("\n").filter((each) => each !== "");
 }
 
-async function orphans({ kubectl, stack, secrets, namespaces }: SecretRun): Promise<string[]> {
+async function orphans(run: SecretRun): Promise<string[]> {
+  const { secrets, namespaces } = run;
   const rolesOf = (namespaceRole: string) =>
     namespaceRole === "apps" ? ["apps", "appsBaseline", "appsPrivileged"] : [namespaceRole];
   const desired = Object.entries(secrets).flatMap(([name, { namespace }]) =>
     rolesOf(namespace).map((namespaceRole) => `${namespaces[namespaceRole] ?? namespaceRole}/${name}`),
   );
-  return (await labelledSecrets(kubectl, stack)).filter((each) => !desired.includes(each));
+  return (await labelledSecrets(run, [namespaces["apps"] ?? "apps"])).filter((each) => !desired.includes(each));
 }
 
 async function usersOf(kubectl: KubectlCaller, namespace: string, ...secrets: string[]): Promise<KubeObject[]> {

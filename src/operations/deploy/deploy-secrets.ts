@@ -3,11 +3,14 @@ import type { Flags, Run } from "../stack/run.ts";
 import type { NewValue } from "../secrets/secret-input.ts";
 import { clusterForm, staysOnMachine } from "../records/secret-keys.ts";
 import { Interrupted } from "../../system/errors.ts";
-import { openStore, releasedSecrets } from "../secrets/stack-store.ts";
+import { openStore, releasedSecrets, type StackStore } from "../secrets/stack-store.ts";
 import { deployStack } from "./deploy-stack.ts";
 import { readForGuard } from "../stack/open-cluster.ts";
 import { readRunningValues } from "../secrets/running-values.ts";
 import { hasServed } from "../records/release.ts";
+import { isForbidden } from "../../engine/kubernetes/kubectl.ts";
+import { requireDeployAccess } from "../access/deploy-access.ts";
+import { ignoreOutage } from "../stack/open-engine.ts";
 
 /**
  * Gives the pods the values that `secret set` has saved. It deploys the release that serves, as the checkout may have other code.
@@ -34,11 +37,29 @@ export async function deploySecrets(run: Run<Flags<"stage">>, saved: readonly Ne
   log(`the pods run with the new ${used.length === 1 ? "value" : "values"}`);
 }
 
+/** Runs before the values are saved. @throws without `--stage`, if this account cannot give them to the pods that use them */
+export async function requireSecretAccess(run: Run<Flags<"stage">>, all: readonly NewValue[]): Promise<void> {
+  const values = all.filter((secret) => !staysOnMachine(secret));
+  if (run.options.stage === true || values.length === 0) return;
+  try {
+    if ((await usedValues(await openStore(run.stack), values)).length > 0) await requireDeployAccess(run);
+  } catch (error) {
+    if (!isForbidden(error)) return ignoreOutage(error);
+    (error as Error).message +=
+      "\nthe value is not saved; with --stage, an operator can save it for the next deployment";
+    throw error;
+  }
+}
+
+async function usedValues(store: StackStore, values: readonly NewValue[]): Promise<NewValue[]> {
+  const deployed = (await releasedSecrets(store)).find(({ release }) => hasServed(release));
+  return values.filter(({ key }) => deployed?.secrets.some((secret) => secret.key === key));
+}
+
 /** @returns the values that the last deployed release uses */
 async function replacePods(run: Run, values: readonly NewValue[]): Promise<NewValue[]> {
   const store = await openStore(run.stack);
-  const deployed = (await releasedSecrets(store)).find(({ release }) => hasServed(release));
-  const used = values.filter(({ key }) => deployed?.secrets.some((secret) => secret.key === key));
+  const used = await usedValues(store, values);
   if (used.length === 0) return [];
   const secrets = new Map(used.map((secret) => [secret.key, clusterForm(secret, secret.value, store.config)]));
   await deployStack(run, { caller: "command", app: { from: "serving", secrets }, isStage: true });

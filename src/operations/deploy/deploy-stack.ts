@@ -1,5 +1,7 @@
 import { warnOfQuietFaults } from "./quiet-faults.ts";
 import { checkCapacity } from "./check-capacity.ts";
+import { requireDeployAccess } from "../access/deploy-access.ts";
+import { shareReleases } from "../access/share-releases.ts";
 import { checkPublished } from "../images/check-published.ts";
 import { pinTags, previewPins } from "../images/pin-tags.ts";
 import { chooseCluster } from "../stack/choose-cluster.ts";
@@ -41,6 +43,7 @@ const newApp = ["checkout", "images"] as const;
 const rows: readonly Row[] = [
   { step: pinTags, from: newApp, except: ["pulumi"], preview: previewPins },
   { step: chooseCluster, except: ["pulumi"], preview: "same" },
+  { step: requireDeployAccess, from: [...newApp, "release"], only: ["command", "dev", "start"], preview: "skip" },
   { step: guardEphemeral, preview: steps.previewEphemeral },
   { step: resolveApp, preview: "same" },
   { step: checkCheckout, from: newApp, preview: previewCheckout },
@@ -61,6 +64,7 @@ const rows: readonly Row[] = [
   { step: checkPublished, from: newApp, except: ["pulumi"], preview: "same" },
   { step: steps.buildBeforeHosts, from: ["checkout"], except: ["pulumi"], preview: "skip" },
   { step: steps.apply, preview: "skip" },
+  { step: shareReleases, isFinal: true, preview: "skip" },
   { step: steps.deleteOldImages, from: ["checkout"], isFinal: true, preview: "skip" },
   { step: steps.printRemainingDifferences, preview: "skip" },
   { step: steps.resolveUrls, except: ["pulumi"], isFinal: true, preview: "skip" },

@@ -20,7 +20,9 @@ import { clusterForm, secretsOf, staysOnMachine, storeNamespaceOf, withValues } 
 import { openStore, type StackStore } from "../secrets/stack-store.ts";
 import { nextValue, updateStore } from "../records/store.ts";
 import { reachCluster, unreadHosts } from "../stack/reach-cluster.ts";
-import { deploySecrets, refuseOldValues } from "./deploy-secrets.ts";
+import { deploySecrets, refuseOldValues, requireSecretAccess } from "./deploy-secrets.ts";
+import { requireAccess } from "../../engine/kubernetes/require-access.ts";
+import { secretStoreName } from "../../plan/platform/index.ts";
 
 type SetArguments = Flags<"stage"> & { readonly "env-file"?: readonly string[] | undefined };
 
@@ -35,8 +37,10 @@ export async function setSecrets(given: Run<SetArguments>, name: string): Promis
   const values = await readNewValues(given, name);
   const up = `npx quorum up --stack ${given.stack.name}`;
   if (engine.engine === "cli" && engine.backend === "user") {
+    const mayHavePods = hasCluster && !(engine.isNew && engine.isUnchecked);
+    if (mayHavePods) await requireSecretAccess({ ...given, engine }, values);
     await encrypt(given, engine, values);
-    if (!hasCluster || (engine.isNew && engine.isUnchecked)) return given.log(`no pod has changed; run ${up}`);
+    if (!mayHavePods) return given.log(`no pod has changed; run ${up}`);
     return deploySecrets({ ...given, engine: { ...engine, isNew: false }, stack: given.stack.reload() }, values, up);
   }
   if (values.every(staysOnMachine)) return writeLocal(given, values, "as only the machine that deploys uses it");
@@ -58,6 +62,7 @@ export async function setSecrets(given: Run<SetArguments>, name: string): Promis
   }
   await refuseDelivered(given.stack, () => "it has its own source of secrets; see docs/delivery/gitops.md#secrets");
   const run = ensureOwner({ ...given, engine });
+  await requireSecretAccess(run, values);
   const store = await openStore(run.stack);
   const outside = await storeValues(run, store, values);
   if (outside.length > 0)
@@ -139,7 +144,9 @@ function removeLocalCopies({ stack, log }: Run, values: readonly NewValue[]): vo
 async function storeValues({ log }: Run, store: StackStore, values: readonly NewValue[]): Promise<NewValue[]> {
   const { kubectl, config, id } = store;
   const byNamespace = Map.groupBy(values, (secret) => storeNamespaceOf(secret, config));
-  for (const namespace of byNamespace.keys()) if (namespace !== undefined) await ensureNamespace(store, namespace);
+  const namespaces = [...byNamespace.keys()].filter((namespace) => namespace !== undefined);
+  if (namespaces.length > 1) await requireStores(store, namespaces);
+  for (const namespace of namespaces) await ensureNamespace(store, namespace);
   for (const [namespace, added] of byNamespace) {
     if (namespace === undefined) continue;
     await updateStore(kubectl, id, namespace, (before) => {
@@ -152,6 +159,19 @@ async function storeValues({ log }: Run, store: StackStore, values: readonly New
     log(`${list(added.map(({ key }) => key))}: stored in namespace ${namespace}`);
   }
   return byNamespace.get(undefined) ?? [];
+}
+
+/** An operator may write the stores of some namespaces, and must not save only a part of the values. */
+async function requireStores({ kubectl, id }: StackStore, namespaces: readonly string[]): Promise<void> {
+  const name = secretStoreName(id.stack);
+  const live = await kubectl.get(
+    namespaces.map((namespace) => ({ apiVersion: "v1", kind: "Secret", namespace, name })),
+  );
+  const permissions = namespaces.map((namespace) => {
+    const verb = live.some(({ metadata }) => metadata.namespace === namespace) ? "update" : "create";
+    return { verb, resource: `secrets/${name}`, namespace };
+  });
+  await requireAccess(kubectl, permissions);
 }
 
 /** Before the first `up`, creates a namespace with the stack's labels, by which that takes it over. @throws if it belongs to others */

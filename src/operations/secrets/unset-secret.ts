@@ -5,10 +5,11 @@ import { canPrompt, confirm } from "../../system/prompt.ts";
 import type { Run } from "../stack/run.ts";
 import { LocalSecrets } from "../records/local-secrets.ts";
 import { findKey } from "./secret-input.ts";
-import { secretsOf } from "../records/secret-keys.ts";
+import { secretsOf, storeNamespaceOf } from "../records/secret-keys.ts";
 import { openStore, releasedSecrets, type StackStore } from "./stack-store.ts";
 import { updateStore } from "../records/store.ts";
 import { reachCluster, unreadHosts } from "../stack/reach-cluster.ts";
+import { accessError } from "../../engine/kubernetes/require-access.ts";
 
 /** `secret unset`: removes a value from the store and from this checkout's file. No pod changes. */
 export async function unsetSecret(run: Run, name: string): Promise<void> {
@@ -31,6 +32,9 @@ export async function unsetSecret(run: Run, name: string): Promise<void> {
   const namespace = store?.values.get(key)?.namespace;
   if (namespace === undefined && !local.keys.includes(key)) {
     const denied = store?.forbidden ?? [];
+    const secret = declared.find((each) => each.key === key);
+    const own = secret && store && storeNamespaceOf(secret, store.config);
+    if (denied.includes(own ?? "")) throw accessError({ verb: "get", resource: "secrets", namespace: own });
     throw new Error(
       `${key} has no stored value${denied.length === 0 ? "" : ` that this account may read`}; npx quorum secret list shows those that have one`,
     );
