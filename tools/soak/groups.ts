@@ -136,7 +136,11 @@ const table = {
     fixture: "dev",
     except: { "earlier-release": "registry" },
     needs: { images: ["restic"], tools: ["helm"] },
-    buildsAhead: { programs: [...previousRelease, "pebble", "versitygw"], images: ["flannel"], imagesOf: "prod" },
+    buildsAhead: {
+      programs: [...previousRelease, "pebble", "versitygw", "containerd"],
+      images: ["flannel"],
+      imagesOf: "prod",
+    },
     paths: [
       ...under("components", "compat/ programs/etcd-care/ programs/hosts/"),
       ...under(
@@ -236,7 +240,11 @@ const table = {
   servers: {
     fixture: "registry",
     needs: { images: ["restic"], tools: ["helm"] },
-    buildsAhead: { programs: [...pulumi, "pebble", "versitygw"], images: ["flannel", "registry"], imagesOf: "prod" },
+    buildsAhead: {
+      programs: [...pulumi, "pebble", "versitygw", "containerd"],
+      images: ["flannel", "registry"],
+      imagesOf: "prod",
+    },
     paths: [
       ...controlPlane,
       ...ingress,

@@ -433,6 +433,19 @@ export const parts = {
       "prometheus-config-reloader": "github.com/prometheus-operator/prometheus-operator/cmd/prometheus-config-reloader",
     },
   },
+  // What test servers download in place of the release's archive.
+  containerd: {
+    module: "github.com/containerd/containerd/v2",
+    held: "hosts get a release with long-term support; change containerdVersion with it",
+    binaries: Object.fromEntries(
+      ["containerd", "containerd-shim-runc-v2", "ctr"].map((name) => [
+        name,
+        `github.com/containerd/containerd/v2/cmd/${name}`,
+      ]),
+    ),
+    tags: "no_devmapper,no_tracing,no_zfs,urfave_cli_no_docs",
+    versionFlags: (version) => `-X github.com/containerd/containerd/v2/version.Version=${version}`,
+  },
   // An ACME server for tests.
   pebble: {
     module: "github.com/letsencrypt/pebble/v2",

@@ -52,7 +52,7 @@ export async function prepare(): Promise<void> {
     // Integration tests check generated files with these.
     ...(["opentelemetry-collector", "prometheus", "alertmanager", "victoria-logs"] as const),
     ...partsOf(await imagesToBuild([...images, ...serverImages()])),
-    ...(["gitleaks", "kubeconform", "actionlint", "pebble", "versitygw"] as const),
+    ...(["gitleaks", "kubeconform", "actionlint", "pebble", "versitygw", "containerd"] as const),
   ]);
   // Compiling needs none of the packages.
   await Promise.all([

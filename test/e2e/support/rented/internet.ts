@@ -4,11 +4,12 @@ import { closeSync, createReadStream, openSync, readFileSync, rmSync, writeFileS
 import { createServer, type IncomingMessage, request, type Server, type ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { registryPort } from "../../../../src/local/local-registry.ts";
 import { namespaceFile } from "../../../../src/local/network.ts";
 import { binaryPath, ensureParts, partVersion } from "../../../../src/local/toolchain/index.ts";
+import { machineArch } from "../../../../src/roots/platform.ts";
 import { ensureDir } from "../../../../src/system/paths.ts";
 import { run, tryRun } from "../../../../src/system/run.ts";
 import { eventually } from "../quorum.ts";
@@ -26,9 +27,19 @@ export const storeKey = "key-of-the-test-store";
 const [certificate, privateKey] = [file("site.crt"), file("site.key")];
 
 const sites = [
-  ...["dl.k8s.io", "registry.k8s.io", "registry-1.docker.io", "ghcr.io", "quay.io"],
+  ...["dl.k8s.io", "github.com", "registry.k8s.io", "registry-1.docker.io", "ghcr.io", "quay.io"],
   ...["registry", "acme", "s3", "hooks", "msgd"].map((name) => `${name}.example.com`),
 ];
+
+const containerdName = `containerd-${partVersion("containerd").slice(1)}-linux-${machineArch}.tar.gz`;
+const containerdPath = `/containerd/containerd/releases/download/${partVersion("containerd")}/${containerdName}`;
+
+/** Packs a build of containerd as its project packs a release. */
+async function packContainerd(): Promise<void> {
+  await ensureParts(["containerd"], console.log);
+  const script = `tar -c -C "$1" --transform 's|^[.]|bin|' . | gzip -1 >"$0" && sha256sum "$0" >"$0.sha256sum"`;
+  await run("sh", ["-c", script, containerdName, dirname(binaryPath("containerd", "containerd"))], { cwd: directory });
+}
 
 /** Arguments of nsenter that run a program on the router, with its DNS. */
 export const withRouter = (...command: string[]) => [
@@ -37,7 +48,7 @@ export const withRouter = (...command: string[]) => [
   ...["sh", ...command],
 ];
 
-/** What rented servers use on the internet: DNS, Kubernetes' downloads, registries, an ACME server, an S3 store and webhooks. */
+/** What rented servers use on the internet: DNS, the downloads of Kubernetes and containerd, registries, an ACME server, an S3 store and webhooks. */
 export class Internet {
   /** Path and body of each request to hooks.example.com. */
   readonly notifications: string[] = [];
@@ -50,6 +61,7 @@ export class Internet {
   async start(): Promise<void> {
     await installTestTools(console.log);
     ensureDir(directory);
+    await packContainerd();
     await run("ip", ["netns", "add", `quorum-${router}`]);
     for (const line of [
       "link set lo up",
@@ -167,6 +179,9 @@ export class Internet {
       if (version !== partVersion("kubernetes")) response.writeHead(404).end();
       else if (checksum) response.end(createHash("sha256").update(readFileSync(binary)).digest("hex"));
       else createReadStream(binary, { start: this.corruptsDownloads ? 1 : 0 }).pipe(response);
+    } else if (headers.host === "github.com") {
+      if (path.replace(/\.sha256sum$/, "") === containerdPath) createReadStream(file(basename(path))).pipe(response);
+      else response.writeHead(404).end();
     } else if (path.startsWith("/v2/")) {
       const forwarded = request(
         {

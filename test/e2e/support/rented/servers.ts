@@ -12,7 +12,7 @@ import { directory, file, internet, router, withRouter } from "./internet.ts";
 
 /** Packages that a server can install, from a repository on its own disk. */
 const offered =
-  "containerd containernetworking-plugins apparmor conntrack curl iptables kmod nftables wireguard-go wireguard-tools";
+  "containerd containernetworking-plugins apparmor conntrack curl iptables kmod nftables unattended-upgrades wireguard-go wireguard-tools";
 const repository = `mkdir -p /srv/debian/partial && cd /srv/debian && apt-get -qq -o Dir::Cache::archives=/srv/debian install --download-only --no-install-recommends ${offered} && for f in *%*; do mv "$f" "$(echo "$f" | tr % _)"; done && apt-ftparchive packages . >Packages`;
 /** These would change the machine's kernel or terminals. */
 const masked =
@@ -37,11 +37,11 @@ const meminfo = (memoryMiB: number) =>
 /** A new Debian with systemd and sshd. As at a provider, it has its own disk, a /32 address and a small MTU, and its only neighbour is a router. */
 export class RentedServer {
   readonly name: string;
-  readonly address: string;
+  address: string;
   readonly ipv6: string;
   readonly #root: string;
   readonly #disk: string;
-  readonly #memoryMiB: number | undefined;
+  #memoryMiB: number | undefined;
 
   /** @param memoryMiB what it reports, and all that its processes can use; by default this machine's memory */
   constructor(number: number, memoryMiB?: number) {
@@ -133,6 +133,15 @@ export class RentedServer {
     await this.trySsh("systemctl reboot");
     await expect.poll(() => serviceState(this.name), { timeout: 240_000, interval: 1000 }).not.toBe("running");
     await this.powerOff();
+    await this.powerOn();
+  }
+
+  /** Starts its disk in another machine, as from a provider's snapshot. It must have been created with a size. */
+  async move(address: string, memoryMiB: number): Promise<void> {
+    expect(await this.trySsh(`echo '${meminfo(memoryMiB)}' >/etc/meminfo && sync`)).toMatchObject({ code: 0 });
+    await this.powerOff();
+    this.address = address;
+    this.#memoryMiB = memoryMiB;
     await this.powerOn();
   }
 
