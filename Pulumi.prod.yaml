@@ -132,6 +132,7 @@ config:
     clusterName: quorum-prod
     # Installs containerd and Kubernetes on the hosts.
     install: true
+    securityUpdates: true
     # A DNS name with the address of each host.
     endpoint: k8s.example.com:6443
     etcd:

@@ -5,6 +5,7 @@ config:
   quorum:controlPlane:
     mode: kubeadm
     install: true
+    securityUpdates: true
     kubernetesVersion: 1.37.2
     clusterName: shop-prod
     ssh: { agent: true }

@@ -439,7 +439,7 @@ export const commands: Readonly<Record<string, Command>> = {
     },
     subcommands: {
       resize: {
-        summary: "add and remove hosts to match the stack file",
+        summary: "add, remove and move hosts to match the stack file",
         options: ["dead", "volumes", "allow-empty-volumes", "existing", "yes"],
       },
       restart: { summary: "restart hosts, one at a time", arguments: ["[HOST…]"], options: ["needed", "run"] },
@@ -455,7 +455,7 @@ export const commands: Readonly<Record<string, Command>> = {
         options: ["from", "key", "dead", "member", "allow-empty-volumes", "existing", "yes"],
         meanings: { from: { value: "survivor|FILE", help: "a surviving member, or an etcd snapshot or archive" } },
       },
-      upgrade: { summary: "upgrade Kubernetes", arguments: ["VERSION"], options: ["existing", "yes"] },
+      upgrade: { summary: "upgrade Kubernetes and containerd", arguments: ["VERSION"], options: ["existing", "yes"] },
     },
     load: async () => (await import("./commands/control-plane.ts")).controlPlane,
   },

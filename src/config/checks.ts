@@ -354,14 +354,15 @@ function hostProblems(controlPlane: ControlPlaneConfig, catalog: ImageCatalog): 
         fix: "remove it",
       }),
     );
-  if (controlPlane.binaries !== undefined && controlPlane.install !== true)
-    problems.push(
-      problemAt("quorum:controlPlane.binaries", {
-        value: `"${controlPlane.binaries}"`,
-        rule: "only install uses it",
-        fix: "set install to true, or remove it",
-      }),
-    );
+  for (const key of ["binaries", "securityUpdates"] as const)
+    if (controlPlane[key] !== undefined && controlPlane.install !== true)
+      problems.push(
+        problemAt(`quorum:controlPlane.${key}`, {
+          value: JSON.stringify(controlPlane[key]),
+          rule: "only install uses it",
+          fix: "set install to true, or remove it",
+        }),
+      );
   const shipped = catalogRelease(catalog);
   if (local && kubernetesVersion !== shipped) {
     problems.push(

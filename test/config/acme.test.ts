@@ -16,6 +16,7 @@ test.each([
   ],
   [{ ingress: { controller: "existing" } }, /hostPorts is true.*controller is existing/],
   [{ ingress: { expose: { address: "192.0.2.80" } } }, /hostPorts is true.*address is for a load balancer/],
+  [{ controlPlane: { install: false, securityUpdates: true } }, /securityUpdates is true.*only install uses it/],
   [{ controlPlane: { install: false, binaries: "vendor" } }, /binaries is "vendor".*only install uses it/],
 ])("%j cannot work, and is rejected", (more, message) => {
   expect(() => parsed(more)).toThrow(message);

@@ -7,6 +7,7 @@ import { zipkinJar } from "../../src/local/jars.ts";
 import { partDirectory, parts, partVersion, type ToolchainPartName } from "../../src/local/toolchain/parts.ts";
 import { istioRelease } from "../../src/local/toolchain/releases.ts";
 import { partKey, withRetries } from "../../src/local/toolchain/programs.ts";
+import { containerdVersion } from "../../src/plan/control-plane/steps/index.ts";
 import { programDifferences } from "../e2e/support/rented/differences.ts";
 
 const names = Object.keys(parts) as ToolchainPartName[];
@@ -30,8 +31,9 @@ describe("the toolchain's components", () => {
   const librariesOf = (part: ToolchainPartName) => {
     const text = readFileSync(join(partDirectory(part, false), "go.mod"), "utf8");
     // The module proxy has no later release of the example module whose types kube-state-metrics uses.
+    // containerd implements the CRI of its own time.
     return new Map(
-      [...text.matchAll(/^\s+(k8s\.io\/(?!sample-)\S+) (v0\.[1-9]\d*\.\d+)(?=\s)/gm)].map(([, path, version]) => [
+      [...text.matchAll(/^\s+(k8s\.io\/(?!sample-|cri-)\S+) (v0\.[1-9]\d*\.\d+)(?=\s)/gm)].map(([, path, version]) => [
         path,
         version,
       ]),
@@ -45,6 +47,10 @@ describe("the toolchain's components", () => {
   test.each(withLibraries)("%s uses the Kubernetes libraries of the cluster's release", (name) => {
     for (const [path, version] of librariesOf(name))
       expect(`${path} ${version}`).toBe(`${path} v0${partVersion("kubernetes", false).slice(2)}`);
+  });
+
+  test("test servers get the containerd that hosts download", () => {
+    expect(partVersion("containerd")).toBe(`v${containerdVersion}`);
   });
 
   test("cache keys are unique and stable", () => {

@@ -146,7 +146,7 @@ describe("in a preview", () => {
     [{ one: "203.0.113.11", two: "203.0.113.12" }, /^undefined$/],
     [
       { one: "203.0.113.99" },
-      /is "203.0.113.99", but the cluster has that host at 203.0.113.11[^]*pulumi state delete/,
+      /is "203.0.113.99", but the cluster has that host at 203.0.113.11[^]*control-plane resize --stack test, which keeps its data[^]*pulumi state delete/,
     ],
     [{ one: "203.0.113.99", two: "203.0.113.12" }, /pulumi state delete/],
   ])("only a changed address is refused, and a new host is no survivor: %j", async (addresses, message) => {

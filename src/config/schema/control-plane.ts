@@ -214,10 +214,15 @@ export const controlPlaneSchema = z.discriminatedUnion(
         .describe(
           "Whether `up` installs containerd and Kubernetes on new hosts with Debian 12, Ubuntu 24.04 or later. Default: false.",
         ),
+      securityUpdates: flag()
+        .optional()
+        .describe(
+          "With `install`, whether hosts install their distribution's security updates each day. They do not reboot by themselves. Default: their setting is left as it is.",
+        ),
       binaries: text("a directory", "vendor/kubernetes", localName)
         .optional()
         .describe(
-          "Directory from which `install` copies kubeadm, kubelet and kubectl, as `vVERSION/ARCH/NAME` with `NAME.sha256`. Default: each host downloads them from dl.k8s.io.",
+          "Directory from which `install` copies kubeadm, kubelet and kubectl, as `vVERSION/ARCH/NAME` with `NAME.sha256`, and containerd's archive with its `.sha256sum`. Default: each host downloads them from dl.k8s.io and github.com.",
         ),
       hosts: named(label("a host name", "cp-a"), host, "hosts, by name").describe("Machines of the cluster, by name."),
       ...hardeningKeys,

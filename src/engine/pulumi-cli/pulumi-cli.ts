@@ -42,6 +42,7 @@ import {
   withSshKey,
   withUndoneSteps,
 } from "./pulumi-state.ts";
+import { withServer } from "./moved-server.ts";
 import { targetFlags } from "./pulumi-targets.ts";
 import { excludedFlags, mislabelledJobs, staleObjects, stateEntries } from "./state-objects.ts";
 import { reportChecks, supervise } from "./supervise.ts";
@@ -72,6 +73,8 @@ export interface Pulumi {
    * @param stale whether it must first refresh the objects from the cluster
    */
   forget(steps: readonly string[], stale: boolean): Promise<void>;
+  /** Records that the stack's API server is at another host:port. */
+  moveServer(server: string): Promise<void>;
   /** Removes the Kubernetes objects from the state, and leaves them in the cluster. A copy of the state is kept. */
   release(): Promise<void>;
 }
@@ -110,6 +113,10 @@ export async function openPulumi(options: PulumiSettings): Promise<Pulumi> {
     },
     forget: async (steps, stale) => {
       const state = withUndoneSteps(await exportState(onStack), steps, stale);
+      if (state !== undefined) await importState(onStack, state, settings);
+    },
+    moveServer: async (server) => {
+      const state = withServer(await exportState(onStack, "--show-secrets"), server);
       if (state !== undefined) await importState(onStack, state, settings);
     },
     release: async () => {

@@ -41,6 +41,7 @@ export function serversSection(name: string, servers: readonly Server[]): object
   return {
     mode: "kubeadm",
     install: true,
+    securityUpdates: true,
     kubernetesVersion: catalogRelease(imageCatalog()),
     clusterName: labelOf(name),
     ssh: { user, ...(port !== 22 && { port }), agent: true, ...(bastion && { bastion }) },

@@ -32,6 +32,7 @@ import { syncPeers } from "../hosts/sync-peers.ts";
 import { HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
 import type { Run } from "../stack/run.ts";
 import { announceVolumes, findHostVolumes } from "./lost-volumes.ts";
+import { moveOnlyHost } from "./move.ts";
 import { restoreLostVolumes } from "./restore-lost.ts";
 import { repairRegistry } from "../images/cluster-images.ts";
 
@@ -44,6 +45,7 @@ type ResizeContext = OperationContext<{
 export async function resize(context: ResizeContext): Promise<void> {
   const { plan, settings, options, steps } = context;
   const { dead } = options;
+  if (await moveOnlyHost(context)) return;
   const found = await present(context);
   for (const name of found.foreign ?? [])
     printLine(

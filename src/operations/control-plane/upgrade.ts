@@ -1,14 +1,15 @@
 import { list, refuse } from "../../plan/util/index.ts";
 import type { HostFindings } from "../../plan/control-plane/members/index.ts";
+import { containerdOperation, upgradeCheckScript } from "../../plan/control-plane/operations/upgrade-containerd.ts";
 import { upgradeOf, upgradeOperation, upgradeProblems } from "../../plan/control-plane/operations/index.ts";
 import { pause } from "../../system/process.ts";
 import { checkRunningApp, deployRunningApp } from "./keep-app.ts";
-import { stageRelease } from "../hosts/prepare-hosts.ts";
+import { onAllHosts, stageRelease } from "../hosts/prepare-hosts.ts";
 import { queryHosts } from "../hosts/run-operation.ts";
 import { printLine } from "../../system/output.ts";
 import { executeOperation, type OperationContext } from "./operation-context.ts";
 
-/** `control-plane upgrade`: upgrades to the version in the stack file. */
+/** `control-plane upgrade`: upgrades to the version in the stack file, and to the containerd of this version of quorum. */
 export async function upgrade(context: OperationContext, version: string): Promise<void> {
   const { plan, settings, steps } = context;
   const { controlPlane } = settings;
@@ -25,8 +26,19 @@ export async function upgrade(context: OperationContext, version: string): Promi
     await stageRelease(settings, plan);
     findings = await checkHosts(true);
   }
-  const operation = upgradeOperation(steps, upgradeOf(version, findings));
-  if (await executeOperation(operation, context))
+  const checks = await onAllHosts(settings, plan, (host) => upgradeCheckScript(steps, host, !context.options.show));
+  const outdated = new Map(
+    checks.flatMap(({ host, stdout }) =>
+      [...stdout.matchAll(/^containerd (.+)$/gm)].map(([, from = ""]) => [host, from]),
+    ),
+  );
+  if (outdated.size > 0) await executeOperation(containerdOperation(steps, outdated), context);
+  const isCurrent =
+    checks.some(({ stdout }) => stdout.includes(`applied ${version}\n`)) &&
+    findings.every(({ versions: { kubelet, apiServer = version } }) => kubelet === version && apiServer === version);
+  // kubeadm would restart the control plane for nothing.
+  if (isCurrent && controlPlane.install === true) printLine(`the cluster runs Kubernetes ${version} already`);
+  else if (await executeOperation(upgradeOperation(steps, upgradeOf(version, findings)), context))
     printLine(`the cluster runs Kubernetes ${version}; updating the stack's steps and kubeconfig`);
   // Also if nothing was left to upgrade: an earlier run may have ended during its deployment.
   if (!context.options.show) await deployRunningApp(context);

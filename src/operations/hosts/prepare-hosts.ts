@@ -7,6 +7,8 @@ import { Ssh, SshLoginError } from "../../engine/hosts/ssh.ts";
 import { type ControlPlanePlan, hostDirectory, type PlannedHost } from "../../plan/control-plane/layout/index.ts";
 import { releaseDirectory } from "../../plan/control-plane/members/index.ts";
 import {
+  containerdArchive,
+  containerdDirectory,
   hostBinaries,
   type HostNeeds,
   installMarker,
@@ -20,9 +22,9 @@ import { addressOf, type OperationSettings, runOn } from "./run-operation.ts";
 
 type Hosts = Pick<ControlPlanePlan, "hosts" | "etcdHosts">;
 
-/** Runs a script on all hosts at once. @returns the output of each @throws with the message of each that fails */
-async function onAllHosts(
-  { workspace, controlPlane }: OperationSettings,
+/** Runs a script on all hosts at once, and logs its warnings. @returns the output of each @throws with the message of each that fails */
+export async function onAllHosts(
+  { workspace, controlPlane, log }: OperationSettings,
   plan: Hosts,
   scriptOf: (host: PlannedHost) => string,
 ): Promise<{ readonly host: string; readonly stdout: string; readonly stderr: string }[]> {
@@ -33,6 +35,7 @@ async function onAllHosts(
       ...(await runOn(ssh, addressOf(controlPlane, host.name), scriptOf(host))),
     })),
   );
+  for (const warning of results.flatMap(({ stderr }) => stderr.match(/^warning: .*/gm) ?? [])) log(warning);
   const failed = results.filter(({ code }) => code !== 0);
   if (failed.length > 0) throw new Error(failed.flatMap(({ stderr }) => lastLines(stderr, 1)).join("\n"));
   return results;
@@ -53,7 +56,6 @@ export async function refuseUnfitHosts(
   try {
     const context = { settings: settings.controlPlane, plan };
     const results = await onAllHosts(settings, plan, (host) => preflightScript(context, host, needs));
-    for (const warning of results.flatMap(({ stderr }) => stderr.match(/^warning: .*/gm) ?? [])) settings.log(warning);
     if (needs !== undefined && results.every(({ stdout }) => /^new host$/m.test(stdout)))
       await checkPorts(settings, plan, needs);
   } catch (error) {
@@ -71,6 +73,7 @@ export async function copyBinaries(settings: OperationSettings, plan: Hosts): Pr
     lines(
       `[ -e ${installMarker} ] || [ ! -e ${hostDirectory}/cluster ] || exit 0`,
       `for name in ${hostBinaries.join(" ")}; do [ -x ${directory}/$name ] || echo "$(dpkg --print-architecture) $name"; done`,
+      `[ -d ${containerdDirectory}/bin ] || [ -e ${containerdDirectory}/${containerdArchive("*")} ] || echo "containerd for $(dpkg --print-architecture)"`,
     ),
   );
   const copies = lacking.flatMap(({ host, stdout }) =>
@@ -82,6 +85,19 @@ export async function copyBinaries(settings: OperationSettings, plan: Hosts): Pr
       ];
     }),
   );
+  for (const { host, stdout } of lacking) {
+    const [, arch = ""] = /^containerd for (\w+)$/m.exec(stdout) ?? [];
+    const archive = containerdArchive(arch);
+    // The archive comes last, so a host that has it also has its checksum.
+    const files = [`${archive}.sha256sum`, archive].map((name) => ({
+      host,
+      arch,
+      file: resolve(workspace.root, binaries, name),
+      to: `${containerdDirectory}/${name}`,
+    }));
+    // Without them, a host keeps the distribution's containerd, and says so.
+    if (files.every(({ file }) => existsSync(file))) copies.push(...files);
+  }
   const absent = copies.find(({ file }) => !existsSync(file));
   if (absent !== undefined)
     refuse(
@@ -94,7 +110,7 @@ export async function copyBinaries(settings: OperationSettings, plan: Hosts): Pr
     );
   using ssh = new Ssh(workspace);
   for (const [host, files] of Map.groupBy(copies, (copy) => copy.host)) {
-    log(`copying Kubernetes ${version} to ${host}`);
+    log(`copying the binaries for Kubernetes ${version} to ${host}`);
     for (const { file, to } of files) await sendFile(ssh, { file }, addressOf(controlPlane, host), to);
   }
 }

@@ -8,6 +8,7 @@ import {
 } from "./operations/index.ts";
 import type { ControlPlanePlan } from "./layout/index.ts";
 import { list } from "../util/index.ts";
+import { hasOneHost } from "./steps/index.ts";
 
 /** A difference between a running cluster and its plan. */
 export interface HostDifference {
@@ -118,7 +119,9 @@ function changedAddresses(plan: ControlPlanePlan, status: ControlPlaneStatus): H
       {
         host: name,
         what: `quorum:controlPlane.hosts.${name}.address is ${address}, but its node has ${previous}`,
-        way: `set it to ${previous}; if the machine has lost that address, add it again as a second one (${guide}#a-changed-address)${rejoin}`,
+        way: hasOneHost(plan)
+          ? `run ${resize}, which moves it with its data`
+          : `if ${previous} is still yours, set it back, and give it to the machine again (${guide}#a-changed-address)${rejoin}`,
         blocks: true,
         resizes,
       },

@@ -78,6 +78,7 @@ function movedHosts(program: Sections, state: StackState): string | undefined {
       ({ host, before, now }) =>
         `${argumentName(addressPath(host))} of deploy() is "${now}", but the cluster has that host at ${before}`,
     ),
-    `No host and no object was changed. If the old server still exists, first read ${page}. If it is gone, ${wayOn}`,
+    `No host and no object was changed. If the machine at the new address has the host's disk or a copy of it, run npx quorum control-plane resize ${stack}, which keeps its data.`,
+    `Otherwise, if the old server still exists, first read ${page}. If it is gone, ${wayOn}`,
   ].join("\n");
 }

@@ -71,6 +71,7 @@ test("a Compose app and one server become a stack file", async () => {
       quorum:controlPlane:
         mode: kubeadm
         install: true
+        securityUpdates: true
         kubernetesVersion: 1.37.2
         clusterName: shop-prod
         ssh: { user: debian, agent: true }

@@ -516,7 +516,7 @@ describe("on a host", () => {
       [
         "another address of its machine",
         { hosts: { a: { address: "192.0.2.50", role: "control-plane" } } },
-        "quorum:controlPlane.hosts.a.address is 192.0.2.50, but that host is in the cluster at 192.0.2.11, which etcd and certificates use; restore the value, and add that address to the machine again, if necessary as a second one: ip address add 192.0.2.11/PREFIX dev INTERFACE",
+        "quorum:controlPlane.hosts.a.address is 192.0.2.50, but that host is in the cluster at 192.0.2.11, which etcd and certificates use; run 'npx quorum control-plane resize', which moves it with its data",
       ],
       [
         "another endpoint",

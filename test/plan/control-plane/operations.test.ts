@@ -136,7 +136,7 @@ describe("replacement", () => {
       planControlPlane(settings()),
       "a",
       [
-        "quorum:controlPlane.hosts.a is the only host with etcd, but a replacement needs the data of another member; run `npx quorum control-plane recover` with a snapshot, or without one see docs/clusters/recovery.md#loss-of-the-only-server",
+        "quorum:controlPlane.hosts.a is the only host with etcd, but a replacement needs the data of another member; run `npx quorum control-plane recover` with a snapshot, or without one see docs/clusters/recovery.md#loss-of-the-only-server; if the new machine has its disk, see docs/guides/server-upkeep.md#another-address-or-size",
       ],
     ],
     [

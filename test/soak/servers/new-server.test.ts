@@ -91,6 +91,7 @@ test("a damaged download is not installed, and the next run completes the server
     `Kubernetes v${localRelease()}\nenabled`,
   );
   expect(await output("ctr plugins ls")).toMatch(/ cri .* ok/);
+  expect(await output("ctr version")).toMatch(/Server:\s+Version: +v2\./);
 });
 
 test("on a node, another run restarts nothing, and only an upgrade brings another version", async () => {

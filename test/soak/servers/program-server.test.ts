@@ -156,6 +156,20 @@ test("a new clone rolls a change back, and the user's resources are untouched", 
   expect([ownResources(await exported()), calls]).toEqual(before);
 });
 
+test("the server's disk moves to another address by the advice of the refusal, and Pulumi goes on there", async () => {
+  const objects = () => shop.kubectl("get namespaces,pv -o 'jsonpath={..uid}'");
+  const before = await objects();
+  await server.move("10.211.1.77", 3820);
+  internet.setRecords({ "shop.example.com": [server.address] });
+  shop.write(program({ address: `server.stdout.apply(() => "${server.address}")` }));
+  const refusal = await shop.shown("! pulumi up --yes --skip-preview");
+  await shop.shown(`${/npx quorum control-plane resize --stack prod/.exec(refusal)?.[0]} --yes`);
+  await expectPage("first");
+  await shop.shown("pulumi up --yes --skip-preview");
+  await expectPage("second");
+  expect(await objects()).toBe(before);
+});
+
 test("destroy keeps the server and its volumes until they are unprotected, and then deletes the server last", async () => {
   await shop.typed("! pulumi destroy --yes");
   await shop.curl("https://shop.example.com");

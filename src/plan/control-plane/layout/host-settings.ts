@@ -91,6 +91,8 @@ export interface KubeadmSettings extends HardeningSettings {
   readonly local: boolean;
   /** Whether containerd and Kubernetes' binaries are installed on new Debian and Ubuntu hosts. @default false */
   readonly install?: boolean | undefined;
+  /** Whether those hosts install their distribution's security updates each day. @default their setting is left as it is */
+  readonly securityUpdates?: boolean | undefined;
   /** Directory from which quorum's commands copy these binaries to the hosts. @default each host downloads them */
   readonly binaries?: string | undefined;
   /** Whether containerd pulls the stack's builds from the private registry in the cluster. @default false */

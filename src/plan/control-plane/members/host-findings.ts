@@ -20,6 +20,10 @@ export interface HostFindings {
   readonly clock?: number | undefined;
   /** Cluster that it belongs to; undefined for a machine without Kubernetes. */
   readonly cluster?: string | undefined;
+  /** On the first host, the address that its certificates and etcd use. */
+  readonly address?: string | undefined;
+  /** The address that it had before an unfinished move. */
+  readonly movingFrom?: string | undefined;
   /** Whether it has the cluster's CAs, so that other hosts can join through it. */
   readonly authorities: boolean;
   /** Whether it has the encryption keys. */
@@ -102,6 +106,8 @@ export function parseFindings(host: string, response: string): HostFindings {
     host,
     clock: number("clock"),
     cluster: item("cluster"),
+    address: item("address"),
+    movingFrom: item("moving"),
     authorities: item("authorities") === "yes",
     keys: item("keys") === "yes",
     expired: item("expired") === "yes",

@@ -7,7 +7,8 @@ import {
   type EtcdHealth,
   healthOf,
 } from "../members/index.ts";
-import { lines, list, parseJson, prelude, shellText } from "../../util/index.ts";
+import { lines, list, parseJson, prelude, shellText, formatProblem } from "../../util/index.ts";
+import { changedAddressProblem } from "../steps/index.ts";
 
 /** A value that was read from a cluster, or the reason why it could not be read. */
 export type QueryResult<T> = { readonly value: T } | { readonly reason: string };
@@ -145,7 +146,7 @@ export function parseControlPlaneStatus(
     const statuses = read(`${cluster}-status`).flatMap(statusesOf);
     return { statuses, members: read(`${cluster}-member`).map((line) => memberOf(cluster, line, statuses, machines)) };
   });
-  if (clusters[0]?.members.length === 0) return { reason: "no etcd member reports the others, as after a lost quorum" };
+  if (clusters[0]?.members.length === 0) return { reason: silentReason(plan, responses) };
   const errors = clusters.flatMap(({ statuses }) => statuses.flatMap(({ Status }) => Status.errors ?? []));
   return {
     value: {
@@ -157,6 +158,17 @@ export function parseControlPlaneStatus(
       leaving: read("leaving").flatMap(leavingOf),
     },
   };
+}
+
+function silentReason(
+  plan: Pick<ControlPlanePlan, "hosts" | "etcdHosts">,
+  responses: ReadonlyMap<string, string>,
+): string {
+  for (const first of plan.hosts) {
+    const [previous = first.address] = valuesOf(responses.get(first.name) ?? "", "address");
+    if (previous !== first.address) return formatProblem(changedAddressProblem({ ...plan, first }, previous));
+  }
+  return "no etcd member reports the others, as after a lost quorum";
 }
 
 /**

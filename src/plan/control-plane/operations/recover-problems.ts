@@ -1,6 +1,7 @@
 import { encryptionDirectory } from "../hardening/index.ts";
 import { type ControlPlanePlan, quorumOf, type StepContext } from "../layout/index.ts";
 import type { HostFindings } from "../members/index.ts";
+import { movedProblems } from "./move.ts";
 import { membersOf, type RecoverySource, survivorOf } from "./recovery.ts";
 import { versionProblems } from "./upgrade-checks.ts";
 import { list, type Problem, problemAt } from "../../util/index.ts";
@@ -13,6 +14,8 @@ export function recoverProblems(
   findings: readonly HostFindings[],
   requested: "survivor" | "snapshot" | undefined,
 ): Problem[] {
+  const moved = movedProblems(plan, findings);
+  if (moved.length > 0) return moved;
   const members = membersOf(findings, plan.members);
   const lead = findings.find(({ host }) => host === plan.first.name);
   const problems: Problem[] = [];

@@ -25,7 +25,7 @@ export function replaceProblems(plan: ControlPlanePlan, name: string): Problem[]
       problemAt(`${key}.${name}`, {
         value: "the only host with etcd",
         rule: "a replacement needs the data of another member",
-        fix: "run `npx quorum control-plane recover` with a snapshot, or without one see docs/clusters/recovery.md#loss-of-the-only-server",
+        fix: "run `npx quorum control-plane recover` with a snapshot, or without one see docs/clusters/recovery.md#loss-of-the-only-server; if the new machine has its disk, see docs/guides/server-upkeep.md#another-address-or-size",
       }),
     ];
   }

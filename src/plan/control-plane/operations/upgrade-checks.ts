@@ -6,6 +6,7 @@ import {
   type Version,
 } from "../layout/index.ts";
 import { type HostFindings, releaseDirectory } from "../members/index.ts";
+import { movedProblems } from "./move.ts";
 import { list, type Problem, problemAt } from "../../util/index.ts";
 
 const versionKey = "quorum:controlPlane.kubernetesVersion";
@@ -72,6 +73,8 @@ export function upgradeProblems(
       }),
     );
   }
+  const moved = movedProblems(plan, findings);
+  if (moved.length > 0) return moved;
   return [
     ...clusterProblems(plan, to, findings),
     ...alarmProblems(findings),

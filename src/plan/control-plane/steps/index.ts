@@ -4,8 +4,19 @@ export { hostScripts, kubeconfigStep, stepsOf } from "./host-scripts.ts";
 export { networkScript, nodeScript } from "./host-steps.ts";
 export { certificatesScript, factsOf, initScript } from "./init-step.ts";
 export { shownSteps } from "./step-order.ts";
-export { hostBinaries, installMarker, stageReleaseScript } from "./install.ts";
-export { type HostNeeds, preflightScript } from "./preflight.ts";
-export { removeFirewall } from "./firewall-step.ts";
-export { admitPlannedScript, hasPeers, keepPeersScript, ownPeerScript, type UnplannedPeer } from "./peers.ts";
+export { containerdArchive, containerdDirectory, containerdVersion } from "./containerd-release.ts";
+export { machineLines } from "./machine-checks.ts";
+export { cgroupLines } from "./newcomer-checks.ts";
+export { containerdFunctions, hostBinaries, installMarker, stageReleaseScript } from "./install.ts";
+export { type HostNeeds, pluginCheckLines, preflightScript } from "./preflight.ts";
+export { firewallScript, removeFirewall } from "./firewall-step.ts";
+export {
+  admitPlannedScript,
+  hasPeers,
+  keepPeersScript,
+  ownPeerScript,
+  peersScript,
+  type UnplannedPeer,
+} from "./peers.ts";
 export { pipedStep } from "./piped-step.ts";
+export { changedAddressProblem, hasOneHost, movingFile } from "./changed-address.ts";

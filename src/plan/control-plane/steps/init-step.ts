@@ -24,6 +24,7 @@ import {
   secondSetLines,
 } from "../members/index.ts";
 import { startEncryption, firstReads, initDocuments, toYaml } from "../hardening/index.ts";
+import { changedAddressLines } from "./changed-address.ts";
 import { leftoverLines } from "./joined-role.ts";
 import { resumedChecks } from "./host-steps.ts";
 import { indent, lines, prelude, putFile, shellText } from "../../util/index.ts";
@@ -183,12 +184,10 @@ function proxyRequestLines({ kubeProxyCpuMillis }: KubeadmSettings): string[] {
 
 function changeLines(context: StepContext, config: string): string {
   const { settings, plan } = context;
-  const { name, address } = plan.first;
   const proxyVersion = `kubectl -n kube-system get configmap kube-proxy -o jsonpath='{.metadata.resourceVersion}'`;
   return lines(
     // If no key sets the endpoint, this address is the endpoint too.
-    `was=$(sed -n 's/^ *advertiseAddress: //p' ${hostDirectory}/init.applied 2>/dev/null || true)`,
-    `[ "\${was:-${address}}" = ${address} ] || fail "quorum:controlPlane.hosts.${name}.address is ${address}, but that host is in the cluster at $was, which etcd and certificates use; restore the value, and add that address to the machine again, if necessary as a second one: ip address add $was/PREFIX dev INTERFACE"`,
+    ...changedAddressLines(plan),
     shellText("hosts/facts.sh", { hostFolder: hostDirectory, onControlPlane, noProvider }),
     ...leftoverLines(plan, plan.first),
     proxyNote(plan.first),

@@ -1,6 +1,8 @@
 import { hostDirectory, type KubeadmSettings, type PlannedHost, type StepContext } from "../layout/index.ts";
 import { kubeletDocument } from "../hardening/index.ts";
 import { releaseDirectory } from "../members/index.ts";
+import { containerdArchive, containerdDirectory, containerdReleases, containerdVersion } from "./containerd-release.ts";
+import { proxyVariables, securityUpdateLines } from "./security-updates.ts";
 import { kernelHasWireguard } from "./wireguard.ts";
 import { lines, prelude, shellQuote, shellText } from "../../util/index.ts";
 
@@ -55,7 +57,10 @@ export function installLines({ settings, mirror }: StepContext, host: PlannedHos
       registry: shellQuote(mirror ?? "registry.k8s.io"),
       systemdCgroup: String(cgroupDriver !== "cgroupfs"),
     }),
+    containerdFunctions(settings, host),
+    `if needs_containerd; then stage_containerd; if is_containerd_staged; then switch_containerd; fi; fi`,
     `fi`,
+    ...securityUpdateLines(settings),
     `fi`,
   ];
 }
@@ -68,6 +73,7 @@ function packageLines(settings: KubeadmSettings, { role }: PlannedHost, needsEtc
     ...(needsEtcdctl ? ["etcd-client"] : []),
     ...(settings.network.firewall ? ["nftables"] : []),
     ...(settings.shutsDownGracefully ? ["dbus"] : []),
+    ...(settings.securityUpdates === true ? ["unattended-upgrades"] : []),
     ...(hasTunnel ? ["wireguard-tools"] : []),
   ];
   return [
@@ -76,9 +82,32 @@ function packageLines(settings: KubeadmSettings, { role }: PlannedHost, needsEtc
   ];
 }
 
-/** Before an upgrade: gets the binaries of the stack's version, without activating them. Hosts of another installer are left alone. */
+/** Before an upgrade: gets the binaries of the stack's version and containerd, without activating them. Hosts of another installer are left alone. */
 export function stageReleaseScript(settings: KubeadmSettings, host: PlannedHost): string {
-  return lines(prelude, `[ -e ${installMarker} ] || exit 0`, proxyFunction(settings), releaseLines(settings, host));
+  return lines(
+    prelude,
+    `[ -e ${installMarker} ] || exit 0`,
+    proxyFunction(settings),
+    releaseLines(settings, host),
+    containerdFunctions(settings, host),
+    // The check that follows says why a host keeps its own.
+    "if needs_containerd 2>/dev/null; then stage_containerd; fi",
+  );
+}
+
+/** Shell functions that install containerd: `needs_containerd`, `stage_containerd`, `switch_containerd` and others. */
+export function containerdFunctions(settings: KubeadmSettings, host: PlannedHost): string {
+  const archive = containerdArchive("$(dpkg --print-architecture)");
+  return shellText("hosts/containerd.sh", {
+    ...valuesOf(settings, host),
+    version: containerdVersion,
+    releases: containerdReleases,
+    folder: containerdDirectory,
+    archive,
+    url: `https://github.com/containerd/containerd/releases/download/v${containerdVersion}/${archive}`,
+    downloads: String(settings.binaries === undefined),
+    upgrade: `npx quorum control-plane upgrade ${settings.kubernetesVersion}`,
+  });
 }
 
 function releaseLines(settings: KubeadmSettings, host: PlannedHost): string {
@@ -87,11 +116,8 @@ function releaseLines(settings: KubeadmSettings, host: PlannedHost): string {
 }
 
 /** Defines `use_proxy`, which exports the proxy of the SSH session, and that of the stack over it. */
-function proxyFunction({ proxy }: KubeadmSettings): string {
-  const variables = { http_proxy: proxy?.http, https_proxy: proxy?.https, no_proxy: proxy?.noProxy?.join(",") };
-  const exports = Object.entries(variables).flatMap(([name, value]) =>
-    value ? [`export ${name}=${shellQuote(value)}; `] : [],
-  );
+function proxyFunction(settings: KubeadmSettings): string {
+  const exports = proxyVariables(settings).map(([name, value]) => `export ${name}=${shellQuote(value)}; `);
   // In a function, bash's `declare -x` would define local variables.
   return `use_proxy() { eval "$(echo "$proxies" | sed 's/^declare -x/export/')"; ${exports.join("")}}`;
 }

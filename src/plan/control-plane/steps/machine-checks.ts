@@ -15,6 +15,7 @@ export function machineLines(settings: KubeadmSettings, host: PlannedHost): stri
   const desired = cgroupDriver === "cgroupfs" ? "false" : "true";
   const old = `$(containerd --version | grep -o '[0-9][0-9.]*' | head -n 1)`;
   const tooOld = (parseVersion(settings.kubernetesVersion)?.minor ?? 0) >= minorWithoutContainerd1;
+  const orQuorum = settings.install === true ? ", or let quorum do so (docs/guides/server-upkeep.md#containerd)" : "";
   return [
     ...(failSwapOn === false
       ? []
@@ -25,7 +26,7 @@ export function machineLines(settings: KubeadmSettings, host: PlannedHost): stri
     // killed as soon as they run.
     `if command -v containerd >/dev/null && containerd --version | grep -q ' v\\{0,1\\}1\\.[0-9]'; then`,
     tooOld
-      ? `  fail "${key} has containerd ${old}, but Kubernetes ${settings.kubernetesVersion} needs containerd 2 or later; install that on ${host.address}"`
+      ? `  fail "${key} has containerd ${old}, but Kubernetes ${settings.kubernetesVersion} needs containerd 2 or later; install that on ${host.address}${orQuorum}"`
       : `  containerd config dump 2>/dev/null | grep -q 'SystemdCgroup = true' && systemd=true || systemd=false`,
     ...(tooOld
       ? []

@@ -56,7 +56,7 @@ function runtimeLines(host: PlannedHost): string[] {
  */
 const minorWithoutCgroup1 = 35;
 
-function cgroupLines(settings: KubeadmSettings, host: PlannedHost): string[] {
+export function cgroupLines(settings: KubeadmSettings, host: PlannedHost): string[] {
   const { failCgroupV1 = true } = kubeletDocument(settings, host);
   if (failCgroupV1 === false || (parseVersion(settings.kubernetesVersion)?.minor ?? 0) < minorWithoutCgroup1) return [];
   return [

@@ -7,6 +7,7 @@ import {
   type StepContext,
   internalEndpoint,
 } from "../layout/index.ts";
+import { unmovedLines } from "./changed-address.ts";
 import { installCheckLines, installMarker } from "./install.ts";
 import { kernelHasWireguard, wireguardScript } from "./wireguard.ts";
 import { lines, parseAddress, prelude, shellText } from "../../util/index.ts";
@@ -34,6 +35,7 @@ export function preflightScript(context: StepContext, host: PlannedHost, needs?:
   return lines(
     prelude,
     ...installCheckLines(context.settings, host, needs?.isNewStack),
+    ...unmovedLines(context.plan),
     ...pluginCheckLines(context, host),
     ...routerCheckLines(context, host),
     ...networkToolLines(context, host).map((line) => `[ -n "\${installs:-}" ] || ${line}`),
