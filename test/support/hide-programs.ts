@@ -37,6 +37,8 @@ export default function hidePrograms({ config }: TestProject): () => void {
   Object.assign(config.env, {
     PATH: `${bin}${delimiter}${process.env["PATH"] ?? ""}`,
     XDG_CACHE_HOME: join(directory, "cache"),
+    // Without it, a program with builds would ask this machine's Docker for its context.
+    DOCKER_HOST: `unix://${join(directory, "docker.sock")}`,
     npm_config_cache: join(directory, "npm"),
     npm_config_offline: "true",
   });
