@@ -2,6 +2,9 @@
 ## The requests run in parallel.
 for file in /etc/kubernetes/manifests/*.yaml; do [ ! -e "$file" ] || say pod "$(basename "$file" .yaml)"; done
 [ ! -e @hostFolder@/facts.applied ] || sed 's/^/fact /' @hostFolder@/facts.applied
+for file in /etc/kubernetes/pki/apiserver.crt /etc/kubernetes/pki/etcd/server.crt; do
+  [ ! -s $file ] || openssl x509 -checkend 0 -noout -in $file >/dev/null 2>&1 || say expired $file
+done
 ## Uses this host's API server, as the endpoint may be unreachable.
 api() { [ ! -e /etc/kubernetes/admin.conf ] || kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://127.0.0.1:6443 --request-timeout @requestSeconds@s "$@" 2>/dev/null; }
 ## ask CLUSTER POD PORT

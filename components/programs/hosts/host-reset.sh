@@ -3,6 +3,8 @@
 [ -e @hostFolder@/cluster ] || exit 0
 [ "$(cat @hostFolder@/cluster)" = @cluster@ ] || fail "@host@ (@address@) belongs to cluster $(cat @hostFolder@/cluster), so it is not reset"
 systemctl disable --now quorum-network >/dev/null 2>&1 || true
+systemctl disable --now quorum-renew >/dev/null 2>&1 || true
+rm -f /etc/systemd/system/quorum-renew.service
 kubeadm reset --force --skip-phases remove-etcd-member >&2 || fail "kubeadm could not reset @host@; its output is above"
 if [ -e @hostFolder@/network.sh ]; then sed -n 's/^route replace \([^ ]*\) .*/route del \1/p' @hostFolder@/network.sh | ip -force -batch - >/dev/null 2>&1 || true; fi
 ip link delete flannel.1 2>/dev/null || true

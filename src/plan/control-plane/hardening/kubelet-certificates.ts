@@ -37,7 +37,7 @@ export function signingLines({ first }: ControlPlanePlan, host: PlannedHost): st
     file(
       "timer",
       ...["[Unit]", what],
-      ...["[Timer]", "OnBootSec=5min", `OnUnitActiveSec=${everyMinutes}min`],
+      ...["[Timer]", "OnBootSec=2min", "OnBootSec=5min", `OnUnitActiveSec=${everyMinutes}min`],
       ...["[Install]", "WantedBy=timers.target"],
     ),
     `{ systemctl daemon-reload && systemctl enable --quiet --now ${unit}.timer; } 2>/dev/null || echo "no systemd here: have ${signer} run every ${everyMinutes} minutes" >&2`,

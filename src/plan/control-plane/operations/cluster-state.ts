@@ -146,7 +146,15 @@ export function parseControlPlaneStatus(
     const statuses = read(`${cluster}-status`).flatMap(statusesOf);
     return { statuses, members: read(`${cluster}-member`).map((line) => memberOf(cluster, line, statuses, machines)) };
   });
-  if (clusters[0]?.members.length === 0) return { reason: silentReason(plan, responses) };
+  if (clusters[0]?.members.length === 0) {
+    const [expired] = read("expired");
+    return {
+      reason:
+        expired === undefined
+          ? silentReason(plan, responses)
+          : `the certificate ${expired} has expired, which npx quorum control-plane renew repairs`,
+    };
+  }
   const errors = clusters.flatMap(({ statuses }) => statuses.flatMap(({ Status }) => Status.errors ?? []));
   return {
     value: {

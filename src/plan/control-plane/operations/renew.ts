@@ -12,7 +12,7 @@ import {
 } from "../layout/index.ts";
 import { balancerRestartLines } from "../balancer/index.ts";
 import { memberRestartLines, renewEtcdCertificates, renewEtcdHostScript, restartLines } from "./external-renew.ts";
-import { kubeconfigStep } from "../steps/index.ts";
+import { configOf, kubeconfigStep } from "../steps/index.ts";
 import { asksForServing, servingLines } from "../hardening/index.ts";
 import {
   etcdClientPort,
@@ -81,9 +81,6 @@ export function renewOperation(
 
 const isStacked = ({ etcdMode }: ControlPlanePlan) => etcdMode === "stacked";
 
-const configOf = (plan: ControlPlanePlan, host: PlannedHost) =>
-  `${hostDirectory}/${host.name === plan.first.name ? "init" : "member"}.yaml`;
-
 /** The start of both passes: defines how to restart a static pod, and restores what an interrupted run has moved away. */
 const podRestarts = ({ name, address }: PlannedHost) =>
   shellText("hosts/pod-restarts.sh", { host: name, address, held: `${hostDirectory}/held`, nodeSeconds });
@@ -142,5 +139,5 @@ function renewScript(plan: ControlPlanePlan, host: PlannedHost): string {
 
 /** Lines that create a client certificate for a kubelet whose own has expired, or will within a day. */
 export function kubeletCredentialLines({ name: host }: PlannedHost, config: string): string[] {
-  return shellText("hosts/kubelet-credentials.sh", { host, config }).split("\n");
+  return shellText("hosts/kubelet-credentials.sh", { host, config, seconds: 86_400, restart: "restart" }).split("\n");
 }

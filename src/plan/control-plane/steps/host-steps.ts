@@ -43,6 +43,7 @@ import { wireguardLines } from "./wireguard.ts";
 import { machineLines } from "./machine-checks.ts";
 import { newcomerLines } from "./newcomer-checks.ts";
 import { byKey, lines, prelude, putFile, shellQuote, shellText } from "../../util/index.ts";
+import { renewalLines } from "./renewal.ts";
 
 /** Seconds to wait for a host's container runtime to start. */
 const runtimeSeconds = 30;
@@ -94,6 +95,7 @@ export function prepareScript(context: StepContext, host: PlannedHost): string {
       ? [...memberFileLines(settings), ...eventsProbeLines(plan), ...requestPatchLines(settings)]
       : []),
     ...noBalancerLines(plan, host),
+    ...renewalLines(context, host),
     ...(host.name === plan.first.name ? [] : [sealScript(host)]),
   );
 }

@@ -20,3 +20,4 @@ export {
 } from "./peers.ts";
 export { pipedStep } from "./piped-step.ts";
 export { changedAddressProblem, hasOneHost, movingFile } from "./changed-address.ts";
+export { configOf } from "./renewal.ts";
