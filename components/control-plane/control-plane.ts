@@ -227,12 +227,12 @@ const connectionKeys = ["host", "port", "user", "privateKey", "hostKey", "proxy"
 
 /**
  * Paths of a step's inputs whose changes are ignored. On any other change the provider runs the step again, and its
- * output is unknown in a preview. If the step that reads the kubeconfig did not ignore a new route to the same host,
- * every object of the cluster would show as changed.
+ * output is unknown in a preview. If the step that reads the kubeconfig did not ignore a new route to the same host, or a new
+ * script, every object of the cluster would show as changed.
  */
 function ignoredChanges({ keyIsMissing, keyIsPersonal, bastion }: SshArgs, step: string): string[] {
   if (step === kubeconfigStep && pulumi.runtime.isDryRun())
-    return [...connectionKeys.map((key) => `connection.${key}`), "addPreviousOutputInEnv"];
+    return [...connectionKeys.map((key) => `connection.${key}`), "addPreviousOutputInEnv", "create", "update"];
   if (keyIsMissing !== true && keyIsPersonal !== true) return [];
   return ["connection.privateKey", ...(bastion ? ["connection.proxy.privateKey"] : [])];
 }

@@ -74,14 +74,19 @@ groups:
           severity: critical
         annotations: *controlPlaneCertificate
       # The API server's metric does not identify the client. Kubelets are excluded by their own metric if one of them has a certificate
-      # this short. The alert is also suppressed if clients had certificates this short before.
+      # this short. The alert is also suppressed if clients had certificates this short before. Logins over SSH never have six
+      # hours left, so it needs a client that had more than that in the last seven.
       - alert: ClientCertificateExpires
         expr: |
           sum(rate(apiserver_client_certificate_expiration_seconds_bucket{job="apiserver", le=~"345600(\\.0)?"}[5m])) > 0
             unless on ()
           min(kubelet_certificate_manager_client_ttl_seconds{job="kubelet"}) < 4 * 86400
             unless on ()
-          sum(increase(apiserver_client_certificate_expiration_seconds_bucket{job="apiserver", le=~"345600(\\.0)?"}[1d] offset 4d)) > 0
+          sum(increase(apiserver_client_certificate_expiration_seconds_bucket{job="apiserver", le=~"345600(\\.0)?"}[1d] offset 4d))
+            > (sum(increase(apiserver_client_certificate_expiration_seconds_bucket{job="apiserver", le=~"21600(\\.0)?"}[1d] offset 4d)) + 1 or vector(0))
+            unless on ()
+          sum(increase(apiserver_client_certificate_expiration_seconds_bucket{job="apiserver", le=~"345600(\\.0)?"}[7h]))
+            < sum(increase(apiserver_client_certificate_expiration_seconds_bucket{job="apiserver", le=~"21600(\\.0)?"}[7h])) + 1
         for: 5m
         labels:
           severity: warning
@@ -97,7 +102,11 @@ groups:
             unless on ()
           min(kubelet_certificate_manager_client_ttl_seconds{job="kubelet"}) < 86400
             unless on ()
-          sum(increase(apiserver_client_certificate_expiration_seconds_bucket{job="apiserver", le=~"86400(\\.0)?"}[1d] offset 1d)) > 0
+          sum(increase(apiserver_client_certificate_expiration_seconds_bucket{job="apiserver", le=~"86400(\\.0)?"}[1d] offset 1d))
+            > (sum(increase(apiserver_client_certificate_expiration_seconds_bucket{job="apiserver", le=~"21600(\\.0)?"}[1d] offset 1d)) + 1 or vector(0))
+            unless on ()
+          sum(increase(apiserver_client_certificate_expiration_seconds_bucket{job="apiserver", le=~"86400(\\.0)?"}[7h]))
+            < sum(increase(apiserver_client_certificate_expiration_seconds_bucket{job="apiserver", le=~"21600(\\.0)?"}[7h])) + 1
         for: 5m
         labels:
           severity: critical

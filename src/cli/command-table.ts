@@ -398,6 +398,12 @@ export const commands: Readonly<Record<string, Command>> = {
     options: [],
     load: async () => (await import("./commands/build-image.ts")).buildImage,
   },
+  "ssh-login": {
+    group: undefined,
+    summary: "get a certificate over SSH; only kubectl runs this",
+    options: ["stack", "config-file"],
+    load: async () => (await import("./commands/ssh-login.ts")).sshLogin,
+  },
   supervise: {
     group: undefined,
     summary: "check and end a plain pulumi up; only Pulumi runs this",

@@ -1,5 +1,6 @@
 import { withoutKubeconfig } from "../plan/util/index.ts";
 import { maskSecrets } from "./secret-values.ts";
+import { loginPrefix } from "./ssh-login.ts";
 
 /** The answers of an API server that callers act on, in kubectl's words. The first match counts. */
 const reasons = [
@@ -67,6 +68,8 @@ export function errorOf(stderr: string, cluster: string): Error {
   const lines = errorLines(stderr);
   // A login plugin writes to kubectl's standard error, and its words can resemble any answer of an API server.
   if (/getting credentials: /.test(aboutApiServer(lines))) {
+    const [, ofHosts] = /^quorum login: (.*)/m.exec(stderr) ?? [];
+    if (ofHosts !== undefined) return new NoResponseError(ofHosts);
     const output = maskSecrets([...new Set(lines)].slice(-20).join("\n"));
     return new NoResponseError(
       `the login to ${cluster} has failed; repair the kubeconfig's login plugin, or log in again (kubectl get ns must work):\n${output}`,
@@ -102,11 +105,17 @@ function aboutApiServer(lines: readonly string[]): string {
   return lines.filter((line) => !ofOthers.test(line)).join("\n");
 }
 
-/** Whether a missing permission suggests that the API server is starting: it was just down, or it refuses kubeadm's administrator. */
+/** Whether a missing permission suggests that the API server is starting: it was just down, or it refuses an administrator. */
 export function mayBeStarting(stderr: string, wasDown: boolean): boolean {
   const [, user] = /forbidden: User "([^"]+)" cannot /.exec(aboutApiServer(errorLines(stderr))) ?? [];
-  return user !== undefined && (wasDown || user === "kubernetes-admin");
+  return user !== undefined && (wasDown || user === "kubernetes-admin" || user.startsWith(loginPrefix));
 }
+
+/** Whether the kubeconfig and the API server do not trust each other. */
+export const isRefusedLogin = (stderr: string): boolean =>
+  /must be logged in|provide credentials|^Unable to connect.*signed by unknown authority/m.test(
+    aboutApiServer(errorLines(stderr)),
+  );
 
 /** Nothing responds at the cluster's address. */
 const noConnection =
@@ -143,8 +152,9 @@ function unreachable(message: string, cluster: string): Error | undefined {
   const [, certificate] =
     /^(?:Unable to connect to the server|error: unable to recognize).*x509: (.*)/m.exec(message) ?? [];
   if (certificate !== undefined) {
+    const [, stack] = /\.quorum[/\\]([\w.-]+)\.kubeconfig$/.exec(cluster) ?? [];
     const fix = certificate.includes("has expired")
-      ? "check this machine's clock, and renew the certificate (npx quorum control-plane renew, if quorum has created the cluster)"
+      ? `check this machine's clock, and renew the certificate (npx quorum control-plane renew${stack === undefined ? ", if quorum has created the cluster" : ` --stack ${stack}`})`
       : "check that the kubeconfig is that of the cluster at this address";
     return new NoResponseError(`the certificate of ${cluster} is not accepted (${certificate}); ${fix}`);
   }

@@ -11,7 +11,16 @@ import { logPath } from "./proxied-log.ts";
 import { ReadProxy, sharedProxy } from "./read-proxy.ts";
 import { answeringServerFlags, withChosenServer } from "./api-address.ts";
 import { proxiedGet, rawResult } from "./proxied-get.ts";
-import { errorOf, hasReason, KubectlError, mayBeStarting, NoResponseError, outageOf } from "./kubectl-errors.ts";
+import {
+  errorOf,
+  hasReason,
+  isRefusedLogin,
+  KubectlError,
+  mayBeStarting,
+  NoResponseError,
+  outageOf,
+} from "./kubectl-errors.ts";
+import { isLogin, repeatLogin } from "./ssh-login.ts";
 
 /** Selects the cluster. One of the two is always set, so the current context is never used by accident. */
 export interface KubectlTarget {
@@ -59,6 +68,7 @@ const isRetried = ([verb = "", ...args]: readonly string[]): boolean =>
 export class KubectlClient {
   readonly #settings: KubectlSettings;
   readonly #proxy = new ReadProxy();
+  #login: Promise<boolean> | undefined;
   #hasResponded = false;
   #isApiServer = false;
   #serverFlags: readonly string[] = [];
@@ -73,7 +83,8 @@ export class KubectlClient {
     const files =
       kubeconfig === undefined ? (process.env["KUBECONFIG"] || "~/.kube/config").split(delimiter) : [kubeconfig];
     const texts = files.flatMap((file) => attempt(() => readFileSync(fromHome(file), "utf8")) ?? []);
-    if (texts.length === 0 || texts.some((text) => /\b(exec|auth-provider)["']?\s*:/.test(text))) return;
+    const mayAsk = (text: string): boolean => /\b(exec|auth-provider)["']?\s*:/.test(text) && !isLogin(text);
+    if (texts.length === 0 || texts.some(mayAsk)) return;
     await this.#chooseServer();
     const shared = this.#sharedProxy();
     if (shared !== undefined) shared.isKept = true;
@@ -147,6 +158,7 @@ export class KubectlClient {
         await sleep(1000);
         continue;
       }
+      if (tries === 1 && idempotent && isRefusedLogin(message) && (await this.#repeatLogin())) continue;
       const outage = outageOf(message);
       if (outage === undefined) {
         this.#hasResponded = true;
@@ -222,6 +234,12 @@ export class KubectlClient {
       const text = kubeconfig && (attempt(() => readFileSync(fromHome(kubeconfig), "utf8")) ?? kubeconfig);
       return JSON.stringify([context, text && withChosenServer(text, this.#serverFlags)]);
     });
+  }
+
+  /** Requests that fail together share one new login. */
+  async #repeatLogin(): Promise<boolean> {
+    const { kubeconfig, context } = this.#settings.access;
+    return kubeconfig !== undefined && context === undefined && (this.#login ??= repeatLogin(kubeconfig));
   }
 
   /** Only the clusters that quorum has created are selected without a context. */

@@ -67,7 +67,7 @@ export async function fakeSsh(respond?: (address: string, script: string) => Res
     // A script first prints its marker, and a report ends with the name of its host.
     const [, marker = ""] = /^echo (quorum-[a-z]+)$/m.exec(script) ?? [];
     const [, host = ""] = /^ *echo "(host [a-z0-9-]+)"$/m.exec(script) ?? [];
-    const printsKubeconfig = marker === "quorum-step" || /^sed .+ \S+admin\.conf$/m.test(script);
+    const printsKubeconfig = marker === "quorum-step" || /\bsed "s.+ \S+admin\.conf\b/.test(script);
     return { code: 0, text: `${marker}\n${printsKubeconfig ? kubeconfig : host}\n` };
   });
   return scripts;

@@ -38,7 +38,7 @@ export class CheckedStack {
 
   /** Finds the cluster, and gives a new clone its kubeconfig. @throws the mistake, if it is in the settings of the cluster */
   async locate(files: UncheckedFiles | undefined): Promise<StackLocation> {
-    const given = this.#valid(this.#run ?? (files && attempt(() => this.#withOnlyCluster(files))));
+    const given = this.clusterRun(files);
     const run = given.stack.config().controlPlane.mode === "kubeadm" ? await chooseCluster(given) : given;
     if (this.mistake === undefined) this.#run = run;
     const failure = await ensureKubeconfig(run.stack);
@@ -46,6 +46,11 @@ export class CheckedStack {
     const config = run.stack.config();
     const access = stackAccess(config, workspace, run.stack.name);
     return { access, owner: config.owner, clusterId: expectedClusterId(config) };
+  }
+
+  /** A run with at least the settings of the cluster. @throws the mistake, if it is in them */
+  clusterRun(files: UncheckedFiles | undefined): Run {
+    return this.#valid(this.#run ?? (files && attempt(() => this.#withOnlyCluster(files))));
   }
 
   #valid(run: Run | undefined): Run {

@@ -21,6 +21,7 @@ import { workspace } from "../../system/paths.ts";
 import { reachDirectly } from "../../system/proxy.ts";
 import type { Options } from "../options/options.ts";
 import { deployedRecord, withProgram } from "../../engine/stack-file/with-program.ts";
+import { isLoginDue } from "../../system/ssh-login.ts";
 
 /** A stack's files without the sections that are not valid YAML. No schema has checked the others. */
 export interface UncheckedFiles extends StackSource {
@@ -98,7 +99,7 @@ function currentKubeconfig(
   }
   const file = kubeconfigFile(workspace, stack);
   adoptCiKubeconfig(file, stack, owner);
-  if (!existsSync(file)) return undefined;
+  if (!existsSync(file) || (section["local"] !== true && isLoginDue(file))) return undefined;
   const text = readFileSync(file, "utf8");
   const servers = hosts
     .filter(({ role = "control-plane" }) => role === "control-plane")

@@ -39,6 +39,8 @@ const progressMilliseconds = 3000;
 export const isControlPlaneStep = ({ urn, name }: Registration): boolean =>
   urn.includes("quorum:control-plane:ControlPlane$") && name.startsWith("control-plane-");
 
+export const isKubeconfigStep = ({ name }: Registration): boolean => name === `control-plane-${kubeconfigStep}`;
+
 /** Implements `command:remote:Command` resources: runs a script on a host unless the host has recorded the same one. */
 export class HostStepProvider {
   readonly results: HostStepResult[] = [];
@@ -71,8 +73,24 @@ export class HostStepProvider {
 
   /** Takes a step of the control plane as done, without asking its host. Of their outputs, the stack uses only the kubeconfig. */
   skip(resource: Registration, kubeconfig: string): Outcome {
-    const stdout = resource.name === `control-plane-${kubeconfigStep}` ? readFileSync(kubeconfig, "utf8") : "";
+    const stdout = isKubeconfigStep(resource) ? readFileSync(kubeconfig, "utf8") : "";
     return this.#outcome(resource, hostOf(resource), "same", stdout);
+  }
+
+  /** Gives the step that prints a kubeconfig the user's own as its output. Without a state, no credential has to be shared. */
+  async logIn(
+    resource: Registration,
+    kubeconfig: string,
+    logIn: () => Promise<{ readonly reason: string } | undefined>,
+  ): Promise<Outcome> {
+    const isUp = this.#settings.purpose === "up";
+    // The host that is off has been waited for.
+    const isOff = !isUp && (await this.#readStamps(readAddress(resource))) === undefined;
+    const missing = isOff ? undefined : await logIn();
+    if (isUp && missing !== undefined) throw new Error(missing.reason);
+    return isOff || missing !== undefined
+      ? this.#pendingOutcome(resource, hostOf(resource), undefined)
+      : this.skip(resource, kubeconfig);
   }
 
   /** Ends the line of progress of each host that has run steps. */

@@ -4,6 +4,7 @@ import { stringify } from "yaml";
 import { fromHome } from "../../config/home-path.ts";
 import { attempt, listOf, mapOf, mapValues, parseYaml } from "../../plan/util/index.ts";
 import { writePrivate } from "../../system/files.ts";
+import { hasLoginFailed } from "../../system/ssh-login.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -77,11 +78,11 @@ export function readCiKubeconfig(file: string, stack: string, owner = ""): strin
 
 /**
  * Takes the kubeconfig of a stack with its own hosts from KUBECONFIG, if that has an account of this stack, or a newer token of the user of
- * `issuers`. An administrator's kubeconfig is never replaced.
+ * `issuers`. An administrator's kubeconfig is only replaced once its login has failed.
  */
 export function adoptCiKubeconfig(file: string, stack: string, owner = ""): void {
   const present = findAccount(file, stack, owner);
-  if (present === undefined && existsSync(file)) return;
+  if (present === undefined && existsSync(file) && !hasLoginFailed(file)) return;
   const [given] = (process.env["KUBECONFIG"]?.split(delimiter) ?? []).flatMap(
     (each) => readCiKubeconfig(each, stack, owner) ?? [],
   );

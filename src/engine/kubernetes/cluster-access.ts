@@ -6,12 +6,14 @@ import { type Workspace, writePrivate } from "../../system/files.ts";
 import type { KubectlTarget } from "./kubectl.ts";
 import { adoptCiKubeconfig, readCiKubeconfig } from "./ci-kubeconfig.ts";
 import { internalServerOf, withServers } from "../../system/api-address.ts";
+import { authorityOf, validLogin } from "../../system/ssh-login.ts";
 
-/** The path of a provider's kubeconfig; an inline one is written to the stack's file first. */
+/** The path of a provider's kubeconfig; an inline one is written to the stack's file first, unless the user is logged in to that cluster. */
 export function kubeconfigPath(kubeconfig: string, workspace: Workspace, stack: string): string {
   if (!kubeconfig.includes("\n") && !kubeconfig.trimStart().startsWith("{")) return kubeconfig;
   const file = kubeconfigFile(workspace, stack);
-  writePrivate(file, kubeconfig);
+  const login = validLogin(file);
+  if (login === undefined || authorityOf(login) !== authorityOf(kubeconfig)) writePrivate(file, kubeconfig);
   return file;
 }
 

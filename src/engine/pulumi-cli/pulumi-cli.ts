@@ -58,6 +58,7 @@ import { userResources } from "../runtime/user-resources.ts";
 import { spareClaims, sparedClaims } from "./spare-claims.ts";
 import { askResources } from "./ask-program.ts";
 import { type PreviewedSteps, previewSteps } from "./preview-steps.ts";
+import { exportState, exportWorkingState, importState, replaceCredential } from "./stored-state.ts";
 
 /** The Pulumi CLI on a stack that exists. */
 export interface Pulumi {
@@ -77,6 +78,8 @@ export interface Pulumi {
   moveServer(server: string): Promise<void>;
   /** Removes the Kubernetes objects from the state, and leaves them in the cluster. A copy of the state is kept. */
   release(): Promise<void>;
+  /** Ends the token with which the state reaches the stack's own servers, and gives it a new one. */
+  rotateCredential(): Promise<void>;
 }
 
 /** Adopts objects of the direct engine that an import has missed. */
@@ -119,6 +122,7 @@ export async function openPulumi(options: PulumiSettings): Promise<Pulumi> {
       const state = withServer(await exportState(onStack, "--show-secrets"), server);
       if (state !== undefined) await importState(onStack, state, settings);
     },
+    rotateCredential: () => replaceCredential(onStack, settings, true),
     release: async () => {
       const exported = await exportState(onStack);
       const state = withoutObjects(exported);
@@ -187,7 +191,7 @@ async function upWith(
   targets: readonly Target[],
   { mirrorImages, beforeHostSteps, onRollout, history }: Partial<UpOptions>,
 ): Promise<Outputs> {
-  const exported = await exportState(cli, "--show-secrets");
+  const exported = await exportWorkingState(cli, settings);
   const state = readPulumiState(exported);
   const { resources } = parseState(exported);
   const opened = await settings.session();
@@ -321,7 +325,7 @@ const withAccess = (exported: string, { writtenAccess }: PulumiSettings): object
 /** @returns the lines that say how to delete what is kept */
 async function prepareDestroy(onStack: OnStack, settings: PulumiSettings, guard?: RemovalGuard): Promise<string[]> {
   const { writtenAccess } = settings;
-  const exported = await exportState(onStack, "--show-secrets");
+  const exported = await exportWorkingState(onStack, settings);
   const state = readPulumiState(exported);
   // Without a record, an edited context must not send the deletion to another cluster.
   const isSame = writtenAccess === undefined || writtenAccess.isRecorded || writtenAccess.context === state.context;
@@ -357,23 +361,6 @@ async function reportImages(images: readonly BuiltImage[], { workspace, pushed }
       });
     });
   }
-}
-
-/** Replaces the exported state with a modified one. */
-async function importState(onStack: OnStack, state: object, { workspace, stack }: PulumiSettings): Promise<void> {
-  const path = join(workspace.stateDir, `${stack.stack}.state.json`);
-  writePrivate(path, JSON.stringify(state));
-  try {
-    expectSuccess("stack import", await onStack(["stack", "import", "--file", path]));
-  } finally {
-    rmSync(path, { force: true });
-  }
-}
-
-async function exportState(onStack: OnStack, ...flags: string[]): Promise<string> {
-  const result = await onStack(["stack", "export", ...flags]);
-  expectSuccess("stack export", result);
-  return result.stdout;
 }
 
 /** Fills an empty state with the direct engine's objects, or else with objects that the stack retained when it was deleted. */

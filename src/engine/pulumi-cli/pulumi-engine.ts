@@ -52,7 +52,7 @@ export class PulumiEngine implements Engine {
   }
 
   /** For changes of the CLI's state, which run neither the program nor a provider. */
-  openState(): Promise<Pick<Pulumi, "forget" | "moveServer" | "release">> {
+  openState(): Promise<Pick<Pulumi, "forget" | "moveServer" | "release" | "rotateCredential">> {
     return this.#open({});
   }
 

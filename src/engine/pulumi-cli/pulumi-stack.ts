@@ -30,6 +30,8 @@ export interface PulumiSettings {
   readonly session: () => Promise<Session>;
   /** The user's own key for the hosts, which `up` puts into the state. @default the state's key stays */
   readonly sshKey?: () => Promise<string | undefined>;
+  /** Gets the kubeconfig for the state from the stack's own servers. */
+  readonly stateCredential?: (revokes: boolean) => Promise<string>;
   /** Whether changed host steps wait for a later run. @default false */
   readonly defersHostSteps?: boolean | undefined;
   /** For a stack with `ssh.agent`: finds out whether a login needs more than the agent. */

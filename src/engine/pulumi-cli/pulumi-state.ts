@@ -2,6 +2,7 @@ import { runtime } from "@pulumi/pulumi";
 import { mapValues, parseJson } from "../../plan/util/index.ts";
 import { commandImage, imageInputs, imageType } from "../runtime/registration.ts";
 import type { RegistryCredentials } from "../../oci/credentials.ts";
+import { kubeconfigStep } from "../../plan/control-plane/steps/index.ts";
 
 /** One resource of a stack's state, as `pulumi stack export` and the steps of `pulumi preview --json` show it. */
 export interface StateResource {
@@ -174,6 +175,23 @@ export function withSshKey(exported: string, privateKey: string): object | undef
       : resource,
   );
   return withResources(all);
+}
+
+/** The state with another kubeconfig of the stack's own servers, in its provider and as the output of the step that prints it. */
+export function withKubeconfig(exported: string, kubeconfig: string): object {
+  const { resources, withResources } = parseState(exported);
+  const provider = findProvider(resources);
+  const secret = { [runtime.specialSigKey]: runtime.specialSecretSig, plaintext: JSON.stringify(kubeconfig) };
+  return withResources(
+    resources.map((resource) => {
+      const { urn, inputs, outputs } = resource;
+      if (resource === provider)
+        return { ...resource, inputs: { ...inputs, kubeconfig: secret }, outputs: { ...outputs, kubeconfig: secret } };
+      return isHostStep(resource) && nameOf(urn) === `control-plane-${kubeconfigStep}`
+        ? { ...resource, outputs: { ...outputs, stdout: secret } }
+        : resource;
+    }),
+  );
 }
 
 /** The keys of `quorum:controlPlane` for an existing cluster, as they are written. */

@@ -1,7 +1,6 @@
 import { offline } from "../../config/offline.ts";
-import { kubeconfigStep } from "../../plan/control-plane/steps/index.ts";
 import { takeLock } from "../../system/lock.ts";
-import { HostStepProvider, isControlPlaneStep } from "../hosts/host-step.ts";
+import { HostStepProvider, isControlPlaneStep, isKubeconfigStep } from "../hosts/host-step.ts";
 import { Ssh } from "../hosts/ssh.ts";
 import type { ResourceProviders } from "../runtime/monitor.ts";
 import { placeholderProviders } from "./render-program.ts";
@@ -24,7 +23,7 @@ export async function runHostSteps(session: Session): Promise<string | undefined
     hostStep: async (step) => {
       if (!isControlPlaneStep(step)) return placeholderProviders.hostStep(step);
       const outcome = await steps.make(step);
-      if (step.name === `control-plane-${kubeconfigStep}`) kubeconfig = outcome.outputs["stdout"] as string;
+      if (isKubeconfigStep(step)) kubeconfig = outcome.outputs["stdout"] as string;
       return outcome;
     },
   };

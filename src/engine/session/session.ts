@@ -11,7 +11,7 @@ import { kubeCache, kubeconfigFile } from "../kubernetes/cluster-access.ts";
 import { findCluster, withoutOtherClusters } from "./find-cluster.ts";
 import { withShortGracePeriod } from "../kubernetes/termination.ts";
 import type { StackClaim, ExistingChoice } from "../inventory/find-home.ts";
-import { HostStepProvider, type HostStepResult, isControlPlaneStep } from "../hosts/host-step.ts";
+import { HostStepProvider, type HostStepResult, isControlPlaneStep, isKubeconfigStep } from "../hosts/host-step.ts";
 import type { DockerProgram } from "../images/docker-build.ts";
 import { ImageProvider, type ImageResult, type PushedImage } from "../images/image.ts";
 import { type KubectlTarget, Kubectl, type KubectlSettings } from "../kubernetes/kubectl.ts";
@@ -64,6 +64,8 @@ export interface Session {
   readonly ownHosts?: boolean;
   /** Set if the steps of the control plane are known to be unchanged, and its hosts are skipped. @default all hosts are needed */
   readonly offNodes?: OffNodes | undefined;
+  /** For own servers: writes the user's kubeconfig, which takes the place of the step that prints one. @returns why there is none */
+  readonly logIn?: (() => Promise<{ readonly reason: string } | undefined>) | undefined;
   /** Called at each `up` for each image that the stack builds, new or not. @default none */
   readonly pushed?: (image: PushedImage) => Promise<void>;
   /** Checks the objects before any is compared or changed; throws if they are not allowed. @default no check */
@@ -129,10 +131,14 @@ export async function evaluate(session: Session, purpose: "up" | "preview" | "do
   const steps = new HostStepProvider({ workspace, ssh, purpose, log });
   const providers: ResourceProviders = {
     image: async (resource) => (purpose === "down" ? images.unresolved(resource) : images.make(resource)),
-    hostStep: async (resource) =>
-      session.offNodes !== undefined && isControlPlaneStep(resource)
-        ? steps.skip(resource, kubeconfigFile(workspace, config.stack))
-        : steps.make(resource, isRollback(config.values) && !isControlPlaneStep(resource)),
+    hostStep: async (resource) => {
+      if (!isControlPlaneStep(resource)) return steps.make(resource, isRollback(config.values));
+      const file = kubeconfigFile(workspace, config.stack);
+      if (session.offNodes !== undefined) return steps.skip(resource, file);
+      return session.logIn !== undefined && isKubeconfigStep(resource)
+        ? steps.logIn(resource, file, session.logIn)
+        : steps.make(resource);
+    },
   };
   const { resources, outputs } = await evaluateWith(
     // A stack that is being deleted needs no advice.

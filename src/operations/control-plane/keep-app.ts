@@ -63,7 +63,7 @@ export async function deployRunningApp(
 
 /** Why the cluster cannot be read; undefined if it can. */
 async function clusterProblem(context: OperationContext): Promise<string | undefined> {
-  await fetchKubeconfig(context.settings.controlPlane, context.stack.name, context.stack.config().owner);
+  await fetchKubeconfig(context.stack);
   if (lacksKubeconfig(context)) return `${adminKubeconfig} cannot be read on ${context.plan.first.name}`;
   try {
     const { kubectl } = await openStackCluster(context.stack);

@@ -1,7 +1,9 @@
-import { existsSync } from "node:fs";
-import { stackAccess } from "../../engine/kubernetes/cluster-access.ts";
+import { existsSync, readFileSync } from "node:fs";
+import { kubeconfigFile, ownKubeconfig } from "../../engine/kubernetes/cluster-access.ts";
 import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { Interrupted } from "../../system/errors.ts";
+import { RunningStack } from "../../engine/stack-file/running-stack.ts";
+import { isLogin, isLoginDue, saveLogin, validLogin } from "../../system/ssh-login.ts";
 import { adoptIssuerLogin } from "./issuer-login.ts";
 
 /** Why a checkout has no kubeconfig of the stack's own servers. */
@@ -12,41 +14,48 @@ interface MissingKubeconfig {
 }
 
 /** The attempt for each stack file, so that a command asks new servers, or waits for one that is off, only once. */
-const attempts = new WeakMap<object, Promise<MissingKubeconfig>>();
+const attempts = new WeakMap<object, Promise<MissingKubeconfig | undefined>>();
+
+/** kubectl calls its plugin several times for one command, and a host may ban whoever fails to log in that often. */
+const retryMilliseconds = 10_000;
 
 /**
- * Gives a new clone the kubeconfig of the stack's own servers, over SSH. The hosts on this machine belong to one checkout.
+ * Logs in to the stack's own servers over SSH, if this checkout has no credential for them, or needs a new one. The hosts on this machine
+ * belong to one checkout.
  *
- * @returns the reason if it still lacks it
+ * @returns the reason if it still has none
  */
 export async function ensureKubeconfig(stack: Stack): Promise<MissingKubeconfig | undefined> {
   const config = stack.config();
   if (config.controlPlane.mode !== "kubeadm" || config.controlPlane.local) return undefined;
-  const exists = (): boolean => existsSync(stackAccess(config, workspace, stack.name).kubeconfig ?? "");
-  if (exists()) return undefined;
-  const attempt = attempts.get(stack.options.source) ?? askHosts(stack);
+  const file = ownKubeconfig(workspace, stack.name, config);
+  // Pulumi's running program has the credential of its state.
+  if (existsSync(file) && (stack instanceof RunningStack || !isLoginDue(file))) return undefined;
+  const attempt = attempts.get(stack.options.source) ?? logIn(stack);
   attempts.set(stack.options.source, attempt);
-  const reason = await attempt;
-  if (reason.isUnread && !exists()) adoptIssuerLogin(stack);
-  return exists() ? undefined : reason;
+  const missing = await attempt;
+  if (missing?.isUnread === true && !existsSync(file)) adoptIssuerLogin(stack);
+  return existsSync(file) && !(isLogin(readFileSync(file, "utf8")) && isLoginDue(file)) ? undefined : missing;
 }
 
-/** @returns the reason in case that no host has given it */
-async function askHosts(stack: Stack): Promise<MissingKubeconfig> {
+/** Asks the hosts for the kubeconfig. @returns the reason if none has given it, which its plugin then reports too */
+export async function logIn(stack: Stack): Promise<MissingKubeconfig | undefined> {
   const { fetchKubeconfig } = await import("./fetch-kubeconfig.ts");
-  const unread = (reason: string): MissingKubeconfig => ({
-    reason: `the kubeconfig of stack ${stack.name} cannot be read from its hosts: ${reason}\nwithout SSH access, set KUBECONFIG to a file from an administrator's npx quorum credentials create`,
-    isUnread: true,
-  });
-  try {
-    const { controlPlane, owner } = stack.config({ secrets: "available" });
-    const [failure] = controlPlane.mode === "kubeadm" ? await fetchKubeconfig(controlPlane, stack.name, owner) : [];
-    return failure === undefined
-      ? { reason: `stack ${stack.name} is not deployed yet; run npx quorum up --stack ${stack.name}`, isUnread: false }
-      : unread(failure);
-  } catch (error) {
+  const {
+    output,
+    failures: [failure],
+  } = await fetchKubeconfig(stack).catch((error: unknown) => {
     if (error instanceof Interrupted) throw error;
     // This machine lacks the key, or the client.
-    return unread((error as Error).message);
-  }
+    return { output: undefined, failures: [(error as Error).message] };
+  });
+  if (output !== undefined) return undefined;
+  const reason =
+    failure === undefined
+      ? `stack ${stack.name} is not deployed yet; run npx quorum up --stack ${stack.name}`
+      : `the kubeconfig of stack ${stack.name} cannot be read from its hosts: ${failure}\nwithout SSH access, set KUBECONFIG to a file from an administrator's npx quorum credentials create`;
+  const file = kubeconfigFile(workspace, stack.name);
+  if (existsSync(file) && validLogin(file) === undefined)
+    saveLogin(file, { failure: reason, until: Date.now() + retryMilliseconds });
+  return { reason, isUnread: failure !== undefined };
 }

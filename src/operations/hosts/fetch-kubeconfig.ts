@@ -1,47 +1,117 @@
-import { existsSync } from "node:fs";
+import { X509Certificate } from "node:crypto";
+import { userInfo } from "node:os";
+import { resolve } from "node:path";
+import { stringify } from "yaml";
 import { HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
-import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
-import { workspace } from "../../engine/stack-file/load-stack.ts";
+import { kubeconfigFile, ownKubeconfig } from "../../engine/kubernetes/cluster-access.ts";
+import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { planControlPlane } from "../../plan/control-plane/index.ts";
-import { adminKubeconfig, printKubeconfig } from "../../plan/control-plane/layout/index.ts";
-import { otherStackLines } from "../../plan/control-plane/steps/index.ts";
-import { lines, prelude } from "../../plan/util/index.ts";
+import {
+  adminKubeconfig,
+  type PlannedHost,
+  printKubeconfig,
+  type StepContext,
+} from "../../plan/control-plane/layout/index.ts";
+import { loginScript, replaceStateCredentialScript } from "../../plan/control-plane/steps/index.ts";
+import { attempt, lines, listOf, mapOf, parseYaml } from "../../plan/util/index.ts";
 import { writePrivate } from "../../system/files.ts";
-import { lastLines } from "../../system/process.ts";
-import { addressOf, type OperationSettings, runOn } from "./run-operation.ts";
+import { printToStderr } from "../../system/output.ts";
+import { lastLines, runProcess } from "../../system/process.ts";
+import { authorityOf, loginPlugin, loginPrefix, loginUser, saveLogin, validLogin } from "../../system/ssh-login.ts";
+import { addressOf, runOn } from "./run-operation.ts";
+
+interface Answer {
+  /** Undefined if no host has given a kubeconfig. */
+  readonly output?: string;
+  /** The message of each login that has failed, and of each host that is not the stack's. */
+  readonly failures: readonly string[];
+}
+
+/** A certificate is replaced this long before its end, as a request may take that long to arrive. */
+const marginMilliseconds = 30_000;
 
 /**
- * Copies the kubeconfig from a stack's first host, if that has one, as operations change its certificates. A new clone, which has none, also
- * asks the other control-plane hosts.
- *
- * @returns the message of each login that has failed, and of each host that is not the stack's
+ * Writes the stack's kubeconfig as its hosts now have it. Servers give a certificate in the user's name, unless the last one still lasts.
+ * The hosts on this machine give that of their administrator.
  */
-export async function fetchKubeconfig(
-  controlPlane: OperationSettings["controlPlane"],
-  stack: string,
-  owner: string | undefined,
-): Promise<string[]> {
-  const plan = planControlPlane(controlPlane);
-  const context = { settings: controlPlane, plan, stack: { name: stack, owner } };
-  using ssh = new Ssh(workspace);
+export async function fetchKubeconfig(stack: Stack): Promise<Answer> {
+  const config = stack.config();
+  const isLocal = config.controlPlane.mode === "kubeadm" && config.controlPlane.local;
+  const file = kubeconfigFile(workspace, stack.name);
+  const user = loginPrefix + (await personName());
+  const answer = await askHosts(stack, (context, host) =>
+    isLocal
+      ? lines(`[ ! -e ${adminKubeconfig} ] || ${printKubeconfig(host.address)}`)
+      : loginScript(context, host, user, authorityOf(validLogin(file) ?? "")),
+  );
+  if (answer.output === undefined) return answer;
+  const [kubeconfig = "", hostSeconds, issued] = answer.output.split(/^---\n/m);
+  if (issued !== undefined) saveCertificate(file, issued, Number(hostSeconds));
+  writePrivate(file, isLocal ? kubeconfig : withLogin(kubeconfig, file, stack));
+  ownKubeconfig(workspace, stack.name, config);
+  if (kubeconfig.startsWith("# expired"))
+    printToStderr(
+      `warning: the certificate of the API server has expired; npx quorum control-plane renew --stack ${stack.name} renews it`,
+    );
+  return answer;
+}
+
+/** The kubeconfig for Pulumi's state. @param revokes whether its earlier token ends @throws if no host gives it */
+export async function fetchStateCredential(stack: Stack, revokes: boolean): Promise<string> {
+  const { output, failures } = await askHosts(stack, (context, host) =>
+    replaceStateCredentialScript(context, host, revokes),
+  );
+  if (output === undefined) throw new Error(`the token for Pulumi's state cannot be issued: ${failures.join("\n")}`);
+  return output.trimEnd();
+}
+
+/** Runs a script on one control-plane host after another, from the first host on, until one prints a kubeconfig. */
+async function askHosts(stack: Stack, scriptOf: (context: StepContext, host: PlannedHost) => string): Promise<Answer> {
+  const { controlPlane: settings, owner } = stack.config({ secrets: "available" });
   const failures: string[] = [];
-  const file = kubeconfigFile(workspace, stack);
+  if (settings.mode !== "kubeadm") return { failures };
+  const plan = planControlPlane(settings);
+  const context = { settings, plan, stack: { name: stack.name, owner } };
+  using ssh = new Ssh(workspace);
   const others = plan.hosts.filter(({ name, role }) => role === "control-plane" && name !== plan.first.name);
   for (const host of [plan.first, ...others]) {
-    const { name, address, sshAddress = address } = host;
-    // With a wrong address, that of another cluster must not replace the stack's.
-    const check = otherStackLines(context, host);
-    const script = lines(prelude, check, `[ -e ${adminKubeconfig} ] || exit 0`, printKubeconfig(sshAddress));
     try {
-      const { code, stdout, stderr } = await runOn(ssh, addressOf(controlPlane, name), script);
-      if (code === 0 && stdout.includes("clusters")) writePrivate(file, stdout);
+      const { code, stdout, stderr } = await runOn(ssh, addressOf(settings, host.name), scriptOf(context, host));
+      if (code === 0 && stdout.includes("clusters")) return { output: stdout, failures };
       if (code !== 0) failures.push(...lastLines(stderr, 1));
     } catch (error) {
-      // The command reports it when it needs the host.
       if (!(error instanceof HostUnreachable)) throw error;
       failures.push(error.message);
     }
-    if (existsSync(file)) break;
   }
-  return failures;
+  return { failures };
+}
+
+/** A team often shares its login on the hosts, so the name is that of the user's commits. A certificate has room for 64 characters. */
+async function personName(): Promise<string> {
+  const git = await runProcess("git", ["config", "user.email"], { cwd: workspace.root }).catch(() => undefined);
+  return (git?.stdout.trim() || attempt(() => userInfo().username) || "unknown").slice(0, 60);
+}
+
+/** The clocks of this machine and of the host may differ, so only the time that is left counts. */
+function saveCertificate(file: string, kubeconfig: string, hostSeconds: number): void {
+  const [clientCertificateData = "", clientKeyData = ""] = ["certificate", "key"].map((part) =>
+    Buffer.from(new RegExp(`client-${part}-data: (\\S+)`).exec(kubeconfig)?.[1] ?? "", "base64").toString(),
+  );
+  const left = Date.parse(new X509Certificate(clientCertificateData).validTo) - hostSeconds * 1000;
+  saveLogin(file, {
+    until: Date.now() + left - marginMilliseconds,
+    credential: { clientCertificateData, clientKeyData },
+  });
+}
+
+/** Contexts keep their names, which the user's scripts may have. */
+function withLogin(text: string, file: string, { name, options: { fullStack = name, configFile } }: Stack): string {
+  const kubeconfig = mapOf(parseYaml(text, "the host's kubeconfig"));
+  const flags = ["--stack", fullStack, ...(configFile === undefined ? [] : ["--config-file", resolve(configFile)])];
+  const contexts = listOf(kubeconfig["contexts"])
+    .map(mapOf)
+    .map((each) => ({ ...each, context: { ...mapOf(each["context"]), user: loginUser } }));
+  const users = [{ name: loginUser, user: { exec: loginPlugin(file, flags) } }];
+  return stringify({ ...kubeconfig, contexts, users }, { lineWidth: 0 });
 }

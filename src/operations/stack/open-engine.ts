@@ -21,7 +21,7 @@ import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { newOwner } from "../../engine/stack-file/owner.ts";
 import { UnsetSecretsError } from "../../engine/stack-file/read-stack.ts";
 import { awaitEarlierMigrations } from "./earlier-migrations.ts";
-import { ensureKubeconfig } from "../hosts/ensure-kubeconfig.ts";
+import { ensureKubeconfig, logIn } from "../hosts/ensure-kubeconfig.ts";
 import { openStackCluster } from "./open-cluster.ts";
 import { deployTimeoutSeconds } from "./deploy-timeout.ts";
 import type { Log } from "../../system/output.ts";
@@ -170,6 +170,8 @@ async function openPulumiEngine(run: Run, choice: CliChoice, confirm?: Session["
       controlPlane.mode === "kubeadm" && controlPlane.ssh.agent === true
         ? async () => (await import("../hosts/reach-hosts.ts")).needsSshConfig({ workspace, controlPlane })
         : undefined,
+    stateCredential: async (revokes) =>
+      (await import("../hosts/fetch-kubeconfig.ts")).fetchStateCredential(stack, revokes),
     sshKey: () => personalKey(stack),
     log,
   });
@@ -201,6 +203,7 @@ export async function openSession(run: Run, secrets: "required" | "available" = 
     services: serviceNamespaces(config),
     visitors: visitorRequests(config),
     offNodes: run.offNodes,
+    logIn: config.controlPlane.mode === "kubeadm" && !config.controlPlane.local ? () => logIn(stack) : undefined,
     hidesSecrets: run.hidesSecrets,
     formerSecrets: async (kubectl) =>
       (await import("../records/former-secrets.ts")).readFormerSecrets(stack, config, kubectl),

@@ -63,7 +63,7 @@ export function recoveryItems(plan: Kept): RecoveryItem[] {
     ...(isInternal ? [] : [{ what: "load balancers", where: `${plan.endpoint}: ${own}` }]),
     {
       what: "administrators' kubeconfigs",
-      where: "/etc/kubernetes/admin.conf on control-plane hosts; .quorum/<stack>.kubeconfig after npx quorum up",
+      where: "/etc/kubernetes/admin.conf on control-plane hosts; people log in over SSH",
     },
     {
       what: "accounts and groups (LDAP, OIDC)",

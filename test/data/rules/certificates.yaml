@@ -116,6 +116,21 @@ tests:
                 A client of the API server uses a certificate that expires in less than a day: a control plane component
                 or a user.
               runbook_url: docs/runbooks/certificate-expires.md
+  - name: a person who has logged in over SSH, and later a client whose certificate expires
+    interval: 1m
+    input_series:
+      - series: apiserver_client_certificate_expiration_seconds_bucket{job="apiserver", instance="a", le="21600.0"}
+        values: 0+3x40
+      - series: apiserver_client_certificate_expiration_seconds_bucket{job="apiserver", instance="a", le="86400.0"}
+        values: 0+3x40
+      - series: apiserver_client_certificate_expiration_seconds_bucket{job="apiserver", instance="a", le="345600.0"}
+        values: 0+3x20 66+6x19
+    alert_rule_test:
+      - { eval_time: 20m, alertname: ClientCertificateExpires, exp_alerts: [] }
+    promql_expr_test:
+      - expr: count by (severity) (ALERTS{alertname="ClientCertificateExpires", alertstate="firing"})
+        eval_time: 35m
+        exp_samples: [{ labels: '{severity="warning"}', value: 1 }]
   - name: clients whose certificates expire in a few weeks
     interval: 1m
     input_series:

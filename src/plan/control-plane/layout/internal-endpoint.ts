@@ -15,7 +15,7 @@ export const printKubeconfig = (address: string): string =>
  */
 export const rereadKubeconfig = [
   "for file in /var/lib/quorum/steps/*-kubeconfig.stdout; do",
-  `  [ -e "$file" ] || continue`,
+  `  grep -qs client-key-data "$file" || continue`,
   `  server=$(sed -n 's|^ *server: https://\\(.*\\):.*|\\1|p' "$file")`,
   `  ${printKubeconfig("$server")} >"$file"`,
   "done",

@@ -14,6 +14,7 @@ import { changeScript, initScript, kubeconfigScript } from "./init-step.ts";
 import { joinScript, ticketScript } from "./join-step.ts";
 import { identityScript, peersScript } from "./peers.ts";
 import { type OrderedStep, orderSteps } from "./step-order.ts";
+import { stateCredentialScript } from "./credentials.ts";
 
 /** One step on one host, with its script. */
 export interface HostScript {
@@ -27,7 +28,7 @@ export interface HostScript {
   readonly input?: string;
 }
 
-/** Name of the step that prints the administrator's kubeconfig. */
+/** Name of the step that prints the kubeconfig of the stack's provider. */
 export const kubeconfigStep = "kubeconfig";
 
 /** Every step of a plan with its script, in order. */
@@ -59,8 +60,9 @@ export function hostScripts(context: StepContext): HostScript[] {
     encrypt: (host) => ({ host, script: encryptScript(context, host), input: nameOf("init", first) }),
     settle: (host) => ({ host, script: settleScript(context, host), input: nameOf("init", first) }),
   };
-  const kubeconfig =
+  const ofAdministrator =
     plan.endpoint === internalEndpoint ? printKubeconfig(first.sshAddress ?? first.address) : kubeconfigScript;
+  const kubeconfig = context.settings.local ? ofAdministrator : stateCredentialScript(first);
   return orderSteps(plan).flatMap(({ action, of }) => [
     { name: nameOf(action, of), ...scripts[action](of) },
     ...(action === "init" ? [{ name: kubeconfigStep, host: of, script: kubeconfig }] : []),

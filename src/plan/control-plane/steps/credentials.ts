@@ -1,0 +1,46 @@
+import { adminKubeconfig, pki, type PlannedHost, printKubeconfig, type StepContext } from "../layout/index.ts";
+import { otherStackLines } from "./host-owner.ts";
+import { lines, prelude, shellQuote, shellText } from "../../util/index.ts";
+
+/** Prints the host's kubeconfig for other machines, without its credential. */
+const withoutCredential = ({ address, sshAddress = address }: PlannedHost): string =>
+  `${printKubeconfig(sshAddress)} | sed '/^ *client-.*-data: /d'`;
+
+/**
+ * Prints the cluster's kubeconfig, the host's time and a kubeconfig with a person's certificate, as three YAML documents. It prints nothing
+ * on a host without a cluster, and needs no API server.
+ *
+ * @param knownAuthority the CA, as a kubeconfig has it, for which the person needs no new certificate
+ */
+export function loginScript(context: StepContext, host: PlannedHost, user: string, knownAuthority?: string): string {
+  return lines(
+    prelude,
+    // With a wrong address, the kubeconfig of another cluster must not replace the stack's.
+    otherStackLines(context, host),
+    `[ -e ${adminKubeconfig} ] || exit 0`,
+    `openssl x509 -checkend 0 -noout -in ${pki}/apiserver.crt 2>/dev/null | sed -n 's/.*will expire/# expired/p'`,
+    withoutCredential(host),
+    ...(knownAuthority === undefined ? [] : [`! grep -qF ${shellQuote(knownAuthority)} ${adminKubeconfig} || exit 0`]),
+    `printf '%s\\n' --- "$(date +%s)" ---`,
+    // kubeadm needs only the CA. Without this configuration, it would look for the host's address and the latest release.
+    `printf '%s\\n' 'apiVersion: kubeadm.k8s.io/v1beta4' 'kind: InitConfiguration' 'localAPIEndpoint: {advertiseAddress: "${host.address}"}' --- 'apiVersion: kubeadm.k8s.io/v1beta4' 'kind: ClusterConfiguration' "kubernetesVersion: $(kubeadm version -o short)" |`,
+    `  kubeadm kubeconfig user --config /dev/stdin --org kubeadm:cluster-admins --validity-period 4h --client-name ${shellQuote(user)}`,
+  );
+}
+
+/** Prints the kubeconfig for Pulumi's state. Its token belongs to no person and does not expire, but can be revoked. */
+export function stateCredentialScript(host: PlannedHost): string {
+  return lines(prelude, shellText("hosts/state-credential.sh", { kubeconfig: withoutCredential(host) }));
+}
+
+/** The same outside of a deployment. A new Secret of the same account would have the same token, so a revocation deletes the account. */
+export function replaceStateCredentialScript(context: StepContext, host: PlannedHost, revokes: boolean): string {
+  const remove = `kubectl --kubeconfig ${adminKubeconfig} --namespace kube-system delete serviceaccount,secret quorum-pulumi --ignore-not-found >&2`;
+  return lines(
+    prelude,
+    otherStackLines(context, host),
+    "rm -f /var/lib/quorum/steps/*-kubeconfig.*",
+    ...(revokes ? [remove] : []),
+    stateCredentialScript(host),
+  );
+}
