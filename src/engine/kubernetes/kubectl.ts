@@ -40,6 +40,7 @@ export interface Permission {
 const fieldManager = "quorum";
 /** From this number of objects of a kind in a namespace on, a list is cheaper than a request for each. */
 const listFrom = 50;
+const shownRefusals = 3;
 const readFlags = ["--ignore-not-found", "--show-managed-fields", "-o", "json"];
 
 /** The objects that a cluster has, by key. */
@@ -214,12 +215,18 @@ export class Kubectl extends KubectlClient {
 
   protected override failure(stderr: string): Error {
     const error = super.failure(stderr);
-    if (!(error instanceof KubectlError) || !new RegExp(`is forbidden: User .*"${systemNamespace}"`).test(stderr))
-      return error;
-    return new KubectlError([
-      ...error.lines.slice(0, 1),
-      `quorum keeps the inventory and the lock of each stack in the namespace ${systemNamespace}; ask the cluster's administrator to create it, and for permission to read and write its ConfigMaps and Leases`,
-    ]);
+    if (!(error instanceof KubectlError)) return error;
+    if (new RegExp(`is forbidden: User .*"(configmaps|leases|namespaces)".*"${systemNamespace}"`).test(stderr))
+      return new KubectlError([
+        ...error.lines.slice(0, 1),
+        `quorum keeps the inventory and the releases of each stack in the namespace ${systemNamespace}; ask the cluster's administrator for a role in the stack, and to run npx quorum up once`,
+      ]);
+    // kubectl has a line for each object, and a stack has hundreds.
+    const repeated = [...new Set(error.lines)]
+      .filter((line) => line.includes('is forbidden: User "'))
+      .slice(shownRefusals);
+    if (repeated.length === 0) return error;
+    return new KubectlError([...error.lines.filter((line) => !repeated.includes(line)), `and ${repeated.length} more`]);
   }
 
   /** Requests all kinds together, and again without those that the cluster does not have. Undefined if none is left. */

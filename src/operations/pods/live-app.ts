@@ -1,5 +1,5 @@
 import type { Config } from "../../config/parse.ts";
-import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
+import { isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { podLabelsOf, servingKinds } from "../../engine/kubernetes/live-fields.ts";
 import { getItems } from "../../engine/kubernetes/read-objects.ts";
 import { newestFirst } from "../../engine/kubernetes/workload-pods.ts";
@@ -7,6 +7,7 @@ import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { manifestLabel, namespaceRoleOf, type SecuredPods } from "../../plan/calls/index.ts";
 import { jobLabel } from "../../plan/jobs/index.ts";
 import { list, suggestion } from "../../plan/util/index.ts";
+import { printToStderr } from "../../system/output.ts";
 
 /** A service or a job of the stack file, or an entry of its manifests or charts. */
 export interface Member {
@@ -59,7 +60,8 @@ function belongsTo({ name, kind, namespace }: Member, object: KubeObject): boole
 }
 
 /**
- * Reads the workloads and pods of members, with one process for each namespace.
+ * Reads the workloads and pods of members, with one process for each namespace. The roles of people do not reach the namespaces of charts
+ * and manifests, so such entries are left out, unless no other member remains.
  *
  * @param kinds what to read, for a caller that needs less
  * @param flags of `kubectl get`
@@ -74,14 +76,35 @@ export async function readMembers<Item extends Member>(
   // Only the pods of an entry have its label.
   const selector = only === undefined || only.kind === "entry" ? [] : ["-l", `${labelOf[only.kind]}=${only.name}`];
   const namespaces = [...new Set(members.map(({ namespace }) => namespace))];
-  const found = await Promise.all(
-    namespaces.map((namespace) => getItems(kubectl, [kinds, "-n", namespace, ...selector, ...flags])),
-  );
-  const objects = newestFirst(found.flat());
-  return members.map((member) => {
-    const own = objects.filter((object) => belongsTo(member, object));
-    const isWorkload = ({ kind }: KubeObject) =>
-      kind !== "Pod" && (member.kind !== "service" || servingKinds.has(kind));
-    return { ...member, workloads: own.filter(isWorkload), pods: own.filter(({ kind }) => kind === "Pod") };
-  });
+  const hidden: Item[] = [];
+  const read = (namespace: string): Promise<KubeObject[]> =>
+    getItems(kubectl, [kinds, "-n", namespace, ...selector, ...flags]).catch((error: unknown) => {
+      const inside = members.filter((member) => member.namespace === namespace);
+      hidden.push(...inside);
+      if (!isForbidden(error) || hidden.length === members.length || inside.some(({ kind }) => kind !== "entry"))
+        throw error;
+      return [];
+    });
+  const objects = newestFirst((await Promise.all(namespaces.map(read))).flat());
+  warnOfHidden(hidden);
+  return members
+    .filter((member) => !hidden.includes(member))
+    .map((member) => {
+      const own = objects.filter((object) => belongsTo(member, object));
+      const isWorkload = ({ kind }: KubeObject) =>
+        kind !== "Pod" && (member.kind !== "service" || servingKinds.has(kind));
+      return { ...member, workloads: own.filter(isWorkload), pods: own.filter(({ kind }) => kind === "Pod") };
+    });
+}
+
+/** A command that watches reads its members many times. */
+const warned = new WeakSet<Member>();
+
+function warnOfHidden(hidden: readonly Member[]): void {
+  for (const member of hidden.filter((each) => !warned.has(each))) {
+    printToStderr(
+      `warning: ${member.name} is left out, as this account may not read the namespace ${member.namespace}`,
+    );
+    warned.add(member);
+  }
 }

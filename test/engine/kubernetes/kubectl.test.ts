@@ -170,6 +170,11 @@ echo '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"c"}}'`;
     );
   });
 
+  test("of many forbidden objects, three are named", async () => {
+    const script = `printf 'Error from server (Forbidden): services "%s" is forbidden: User "ci" cannot get it\\n' a b c d e >&2; exit 1`;
+    expect(await failureOf(() => kubectl(script).kubectl.get([config]))).toMatch(/^(.*forbidden.*\n){3}and 2 more$/);
+  });
+
   test("lists by label, without the kinds that the cluster does not have", async () => {
     const script = `case "$*" in *Thing*) echo "error: the server doesn't have a resource type \\"Thing\\"" >&2; exit 1;; esac; echo '{"kind":"List","items":[]}'`;
     const { kubectl: client, calls } = kubectl(script);

@@ -8,6 +8,7 @@ import { fakeProgram } from "../../support/fake-program.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
 import { fakeKubectl } from "../../support/served-programs.ts";
 import { json, type StoredObject } from "../../support/stored-cluster.ts";
+import { namespaceRules } from "../../../src/plan/security/access-roles.ts";
 
 const runInClone = installedCopy();
 const ana = "quorum.ana.live--shop-1";
@@ -17,6 +18,7 @@ interface Clone {
   /** A ServiceAccount or a group. @default an administrator */
   readonly as?: string;
   readonly version?: string;
+  readonly sections?: object;
   readonly operators?: readonly string[];
 }
 
@@ -38,18 +40,20 @@ async function team() {
     if (args.some((word) => word.startsWith("jsonpath="))) return json(undefined);
     return answer(args, input.replace('service-account-token"', '$&,"data":{"token":"dG9rZW4="}'));
   };
-  const run = async (line: string, code: number, { as, version = "2", operators = ["ops"] }: Clone = {}) => {
+  const run = async (line: string, code: number, { as, version = "2", operators = ["ops"], sections }: Clone = {}) => {
     const secrets = { env: { PAY_KEY: { secure: "unset" } } };
     const stack = {
       ...{ edition: 4, platform: "shared", controlPlane: { mode: "existing", context: "fake" } },
       images: { registry: "registry.example.com" },
       monitoring: { prometheus: { enabled: false } },
       security: { access: { operators } },
+      ...sections,
       services: { web: { image: `busybox@sha256:${"a".repeat(64)}`, port: 8000, env: { V: version }, secrets } },
     };
     const files = {
       "Pulumi.live.yaml": stack,
       "cluster.live.yaml": "format: 1\nid: one\n",
+      "tool.yaml": "{ apiVersion: v1, kind: ConfigMap, metadata: { name: tool } }",
       ".env": `PAY_KEY=value-${version}\n`,
     };
     const before = cluster.objects;
@@ -95,6 +99,29 @@ test("an account for Pulumi needs no Lease", async () => {
   cluster.put({ kind: "RoleBinding", metadata: { name: "own", namespace: "apps" }, ...binding });
   fakeProgram("pulumi", "exit 1");
   expect(await run("up --engine cli", 1, { as: "own" })).toContain("engine: Pulumi CLI");
+});
+
+test("logs leaves out an entry whose namespace the role does not reach, unless it is asked for", async () => {
+  const { run } = await team();
+  const clone = { as: "ops", sections: { manifests: { tool: { namespace: "tools", files: ["tool.yaml"] } } } };
+  expect(await run("logs", 0, clone)).toContain("tool is left out");
+  expect(await run("logs tool", 1, clone)).toContain("ask an administrator");
+});
+
+test("an operator rotates no secret whose pods they cannot restart", async () => {
+  const { run, cluster } = await team();
+  const rules = namespaceRules("operator", "monitoring", false);
+  const metadata = { name: "key", namespace: "monitoring" };
+  const template = { spec: { containers: [], volumes: [{ secret: { secretName: "key" } }] } };
+  cluster.put(
+    { kind: "Role", metadata, rules },
+    { kind: "RoleBinding", metadata, roleRef: { kind: "Role", name: "key" }, subjects: [{ name: "ops" }] },
+    { kind: "Secret", metadata },
+    { kind: "Deployment", metadata, spec: { template } },
+  );
+  const security = { generatedSecrets: { key: { keys: ["a"], namespace: "monitoring" } } };
+  const sections = { security, monitoring: { alertmanager: { unattended: true } } };
+  expect(await run("secret rotate key", 1, { as: "ops", sections })).toContain("may not patch deployments.apps/key");
 });
 
 test("an administrator's up asks one question", async () => {
