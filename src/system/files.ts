@@ -8,7 +8,7 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, relative, sep } from "node:path";
+import { dirname, join, relative, sep } from "node:path";
 import { parseJson } from "../plan/util/index.ts";
 
 /** Locations of a checkout's program and state. */
@@ -25,6 +25,10 @@ export const pathFrom = (directory: string, path: string): string => relative(di
 /** Atomically writes a file that only its owner can read. */
 export function writePrivate(path: string, content: string): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+  // A project that `init` has not created may not ignore quorum's directory.
+  const [stateDir] = /^.*[/\\]\.quorum(?=[/\\])/.exec(path) ?? [];
+  if (stateDir !== undefined && !existsSync(join(stateDir, ".gitignore")))
+    writeFileSync(join(stateDir, ".gitignore"), "*\n");
   writeAtomically(path, content, 0o600);
 }
 

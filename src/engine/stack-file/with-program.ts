@@ -12,7 +12,7 @@ import { attempt, parseJson, valueAt } from "../../plan/util/index.ts";
 import { backendAddress } from "../../program/project/backend.ts";
 import { hasOwnCode } from "../../program/project/entry-point.ts";
 import { findPulumi } from "../../program/project/find-pulumi.ts";
-import { ignoreStateDir, readStackState, UnreadState } from "../../program/project/stack-state.ts";
+import { readStackState, UnreadState } from "../../program/project/stack-state.ts";
 import { readJsonFile, type Workspace, writePrivate } from "../../system/files.ts";
 import { printToStderr } from "../../system/output.ts";
 import type { StackOptions, StackSource } from "./read-stack.ts";
@@ -67,7 +67,6 @@ export function withProgram<Source extends StackSource>(
 ): Source {
   rememberProgramKeys(program?.sections);
   if (program === undefined) return source;
-  ignoreStateDir(workspace);
   const name = givenKubeconfig(stack);
   if (valueAt(program.sections, ["quorum:controlPlane", "kubeconfig"]) === name) {
     const file = join(workspace.root, name);

@@ -2,7 +2,6 @@ import type { ProgramArguments } from "../../config/program-report.ts";
 import type { CliChoice } from "../../engine/choose-engine.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { programFile } from "../../program/project/entry-point.ts";
-import { ignoreStateDir } from "../../program/project/stack-state.ts";
 import { rememberSecrets } from "../../system/secret-values.ts";
 import type { Run } from "./run.ts";
 
@@ -19,7 +18,6 @@ export function programArguments(
   mayCreate = false,
 ): Promise<ProgramArguments | undefined> {
   const ask = async (): Promise<ProgramArguments | undefined> => {
-    ignoreStateDir(workspace);
     const { askArguments } = await import("../../engine/pulumi-cli/ask-program.ts");
     const { source } = stack.options;
     const found = await askArguments({

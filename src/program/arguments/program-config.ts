@@ -20,7 +20,7 @@ import { writePrivate } from "../../system/files.ts";
 import { workspace } from "../../system/paths.ts";
 import type { DeployOptions, StackOutputs } from "../deploy-types.ts";
 import { knownValue } from "../known-value.ts";
-import { ignoreStateDir, readStackState, type StackState, UnreadState } from "../project/stack-state.ts";
+import { readStackState, type StackState, UnreadState } from "../project/stack-state.ts";
 import { isPulumiEngine } from "../supervisor.ts";
 import { applyConfig, configProblems, mergedSections, withValue } from "./merge-config.ts";
 import { movedAddresses, warnOfUnknownHosts } from "./moved-addresses.ts";
@@ -85,7 +85,6 @@ export async function readConfig(
 }
 
 function readOwnState({ unknown }: ResolvedConfig): StackState | undefined {
-  ignoreStateDir(workspace);
   try {
     return readStackState(workspace, `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`);
   } catch (error) {

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type ProgramRecord, recordFormat, recordType, type Sections } from "../../config/program-record.ts";
 import { listOf, mapOf, parseJson, valueAt } from "../../plan/util/index.ts";
-import { type Workspace, writePrivate } from "../../system/files.ts";
+import type { Workspace } from "../../system/files.ts";
 import { lastLines } from "../../system/process.ts";
 import { backendAddress } from "./backend.ts";
 import { findPulumi } from "./find-pulumi.ts";
@@ -74,10 +74,4 @@ function exportState(workspace: Workspace, name: string, ...flags: string[]): st
   if (status === 0) return stdout;
   if (error === undefined && /no stack named/i.test(stderr)) return "{}";
   throw new UnreadState(`pulumi stack export has failed: ${error?.message ?? lastLines(stderr, 2).join(" ")}`);
-}
-
-/** A project that `init` has not created may not ignore quorum's directory, which has kubeconfigs. */
-export function ignoreStateDir({ stateDir }: Workspace): void {
-  const file = join(stateDir, ".gitignore");
-  if (!existsSync(file)) writePrivate(file, "*\n");
 }
