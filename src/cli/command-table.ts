@@ -315,7 +315,11 @@ export const commands: Readonly<Record<string, Command>> = {
         options: ["out", "role", "group"],
       },
       list: { summary: "list the accounts and their roles", options: ["json"] },
-      revoke: { summary: "end the access of an account", arguments: ["NAME|deploy|preview"], options: [] },
+      revoke: {
+        summary: "end the access of an account, or replace the token in Pulumi's state",
+        arguments: ["NAME|deploy|preview|pulumi"],
+        options: [],
+      },
     },
     load: async () => (await import("./ci/credentials.ts")).credentials,
   },

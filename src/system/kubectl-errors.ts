@@ -145,7 +145,7 @@ function unreachable(message: string, cluster: string): Error | undefined {
   // Without a user in the context, kubectl prompts for a name and a password, and fails without a terminal.
   if (/must be logged in|Unauthorized|provide credentials|error reading input for|^error: EOF$/m.test(message)) {
     return new Error(
-      `${cluster} does not accept the credentials of the kubeconfig; renew them (kubectl get ns must work)`,
+      `${cluster} does not accept the credentials of the kubeconfig; log in again, or ask an administrator for new ones (kubectl auth whoami must work)`,
     );
   }
   // The API server reports the certificates of kubelets in the same words.

@@ -4,7 +4,7 @@
 ##
 ## etcd reads its certificates for each new connection. So no member restarts, and the quorum is never at risk.
 if [ "${1:-}" = watch ]; then
-  while [ -e "$0" ]; do sh "$0" once || sleep 30; sleep 30; done
+  while [ -e "$0" ]; do sh "$0" once || sleep 45; sleep 15; done
   exit 0
 fi
 ## A failure at boot must not keep systemd from starting the watch.
@@ -94,4 +94,5 @@ fi
 is_left 3 || issue
 while read -r name container; do restart "$name" "$container" </dev/null; done <$outdated
 rm $outdated
+echo "the new certificates of @host@ are in use"
 [ $has_turn = false ] || wait_for 10 api annotate configmap quorum-renewal turn- >/dev/null

@@ -21,9 +21,11 @@ import { requireAccess } from "../../engine/kubernetes/require-access.ts";
 import { listAccounts, type ListedAccount, removeAccount, writeAccount } from "../../operations/access/accounts.ts";
 import { groupsHolder } from "../../operations/access/share-releases.ts";
 import { printJson, printLine } from "../../system/output.ts";
+import { revokeStateCredential } from "../../operations/access/state-credential.ts";
 
 const waitSeconds = 60;
-const reservedNames = ["pulumi", groupsHolder, issuerHolder];
+const stateHolder = "pulumi";
+const reservedNames = [stateHolder, groupsHolder, issuerHolder];
 
 /** `npx quorum credentials create | list | revoke`: the accounts with which people and CI reach one stack. */
 export async function credentials(argv: string[]): Promise<number> {
@@ -51,6 +53,7 @@ export async function credentials(argv: string[]): Promise<number> {
   ]);
   const name = accountName(holder, id.stack, id.owner);
   if (role !== undefined) await create(run, kubectl, { holder, name, role });
+  else if (holder === stateHolder) await revokeStateCredential(run, kubectl);
   else if (await removeAccount(kubectl, name)) run.log(`stack ${id.stack} no longer has credentials for ${holder}`);
   else if (ciHolders.includes(holder)) run.log(`stack ${id.stack} has no credentials for ${holder}`);
   // After a typing error, the person would keep their access.

@@ -120,9 +120,9 @@ test("one pulumi up ends with the app behind HTTPS, a first backup and the URLs"
 
 test("the second preview is empty, and neither the state nor a file that Git would take has a secret", async () => {
   await shop.shown("pulumi preview --expect-no-changes");
-  const [, clientKey = ""] = /client-key-data: (\S+)/.exec(shop.read(".quorum/prod.kubeconfig")) ?? [];
+  const token = atob(await shop.kubectl("get secret -n kube-system quorum-pulumi -o jsonpath={.data.token}"));
   const visible = await shop.shell("git ls-files -co --exclude-standard | xargs cat ../.pulumi/stacks/shop/prod.json");
-  for (const secret of [storeKey, password, btoa(storeKey), btoa(password), clientKey])
+  for (const secret of [storeKey, password, btoa(storeKey), btoa(password), token])
     expect(visible.includes(secret)).toBe(false);
 });
 
