@@ -247,7 +247,8 @@ function podOf(
         failureThreshold: startupSeconds / startupPeriodSeconds,
       },
       readinessProbe: { ...get("/-/ready"), periodSeconds: 5, failureThreshold: 3 },
-      livenessProbe: { ...get("/-/healthy"), periodSeconds: 10, failureThreshold: 6 },
+      // A restart cures no overload: it replays the log on the busy node, and evaluates no alerts meanwhile.
+      livenessProbe: { ...get("/-/healthy"), timeoutSeconds: 30, periodSeconds: 30, failureThreshold: 20 },
       resources: containerResources({ cpuMillis, memoryMiB, ephemeralMiB: 256 }),
     },
   };

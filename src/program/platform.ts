@@ -28,10 +28,10 @@ import { PullSecret } from "../../components/platform/pull-secrets.ts";
 import { Registry } from "../../components/platform/registry.ts";
 import { SecretCopies } from "../../components/platform/secret-copies.ts";
 import { SecurityBaseline } from "../../components/platform/security-baseline.ts";
-import { defaultsOf } from "../config/schema/editions.ts";
 import { toolPath } from "../local/tools.ts";
 import type { StackContext } from "./context.ts";
 import { savedChart } from "./saved-charts.ts";
+import { hasLowPriority } from "./low-priority.ts";
 
 /** The foundation of applications and monitoring. */
 export interface Platform {
@@ -60,7 +60,7 @@ export function createPlatform(context: StackContext): Platform {
       stack,
       owner: config.owner,
       ...planSecurity(config, connections.places, images.repository, challengeNamespaceRoles(config).length > 0),
-      hasLowPriority: defaultsOf(config.edition).fitsHosts,
+      hasLowPriority: hasLowPriority(config),
       pull: config.images.pull,
       otherPulls: config.monitoring.metricsServer.enabled || enforced ? { system: "kube-system" } : {},
     },

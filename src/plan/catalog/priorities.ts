@@ -34,7 +34,7 @@ export function partPriorityClass(platform: "owned" | "shared"): string | undefi
   return platform === "owned" ? priorityClassName("critical") : undefined;
 }
 
-/** The class of dashboards, logs and traces from edition 4 on. It is below 0, so that they also yield to the pods of manifests and charts. */
+/** The class of dashboards, logs and traces. It is below 0, so that they also yield to the pods of manifests and charts. */
 export const lowPriorityClass: PriorityClassPlan = {
   name: "quorum-low",
   value: -1,

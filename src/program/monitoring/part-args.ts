@@ -1,4 +1,3 @@
-import { defaultsOf } from "../../config/schema/editions.ts";
 import {
   lowPriorityClass,
   type PartName,
@@ -9,6 +8,7 @@ import {
 } from "../../plan/catalog/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
+import { hasLowPriority } from "../low-priority.ts";
 
 /** Dashboards, logs and traces. The log agent is not among them, as it could not move to a node with room. */
 const yieldingParts: readonly (PartName | "kiali")[] = [
@@ -22,11 +22,9 @@ const yieldingParts: readonly (PartName | "kiali")[] = [
   "zipkin",
 ];
 
-export function priorityClassOfPart(
-  part: PartName | "kiali",
-  { edition, platform }: StackContext["config"],
-): string | undefined {
-  const yields = platform === "owned" && defaultsOf(edition).fitsHosts && yieldingParts.includes(part);
+export function priorityClassOfPart(part: PartName | "kiali", config: StackContext["config"]): string | undefined {
+  const { platform } = config;
+  const yields = platform === "owned" && hasLowPriority(config) && yieldingParts.includes(part);
   return yields ? lowPriorityClass.name : partPriorityClass(platform);
 }
 
