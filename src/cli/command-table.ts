@@ -453,6 +453,16 @@ export const commands: Readonly<Record<string, Command>> = {
         options: ["dead", "volumes", "allow-empty-volumes", "existing", "yes"],
       },
       restart: { summary: "restart hosts, one at a time", arguments: ["[HOST…]"], options: ["needed", "run"] },
+      "free-disk": {
+        summary: "make room on a full disk, so that pods start again",
+        arguments: ["[HOST]"],
+        options: ["delete", "yes"],
+        ignores: ["engine", "timeout", "markdown"],
+        meanings: {
+          show: { help: "only list the largest volumes and files" },
+          yes: { help: "confirm --delete without a prompt" },
+        },
+      },
       endpoint: { summary: "move the API to the stack file's endpoint", options: ["existing", "yes"] },
       renew: { summary: "renew the control plane's certificates", options: ["existing", "yes"] },
       replace: {

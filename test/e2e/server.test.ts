@@ -60,7 +60,7 @@ test("init and up take a Compose app to HTTPS on a new server", async () => {
 test("the kubelet has the users' thresholds and reservations, and watches the server's own disk", async () => {
   const ask = async (path: string) => JSON.parse(await shop.kubectl(`get --raw /api/v1/nodes/server-1/proxy/${path}`));
   expect((await ask("configz")).kubeletconfig).toMatchObject({
-    evictionHard: { "nodefs.available": "10%", "imagefs.available": "15%" },
+    evictionHard: { "nodefs.available": "1Gi", "imagefs.available": "1Gi", "memory.available": "100Mi" },
     imageGCHighThresholdPercent: 70,
     kubeReserved: { memory: expect.any(String) },
     systemReserved: { memory: expect.any(String) },

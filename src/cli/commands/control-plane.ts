@@ -20,9 +20,11 @@ import { upgrade } from "../../operations/control-plane/upgrade.ts";
 import { showProgress } from "../progress/show-progress.ts";
 import { createRun } from "../create-run.ts";
 import { withCheckoutHosts } from "../../operations/deploy/checkout-config.ts";
+import { freeDisk } from "../../operations/control-plane/free-disk.ts";
 
 const operations = {
   endpoint: changeEndpoint,
+  "free-disk": freeDisk,
   renew,
   replace,
   resize,

@@ -93,6 +93,7 @@ export const optionTable = {
   "head-dir": { type: "string", value: "DIR", help: "an existing render to compare with it" },
   "exit-code": { type: "boolean", help: "exit with code 2 if there are differences" },
   dead: { type: "string", value: "HOST,…", help: "lost hosts, separated by commas" },
+  delete: { type: "string", value: "FILE", help: "a file on the host to delete first, by its absolute path" },
   needed: { type: "boolean", help: "only hosts whose updates require it" },
   run: {
     type: "string",

@@ -140,8 +140,13 @@ async function unscheduled(subject: Subject, pod: KubeObject, why: string, evide
     /node affinity\/selector/.test(why) && `correct ${settingOf(subject, "placement.nodeSelector", "nodeSelector")}`,
     /topology spread/.test(why) && `set ${settingOf(subject, "placement.spreadHosts", "its spread")} to soft`,
   ].filter((fix) => typeof fix === "string");
-  if (fixes.length === 0 && why.includes("taint"))
+  if (fixes.length === 0 && why.includes("taint")) {
+    // Newer schedulers do not name the taint. A toleration would not help, as the kubelet rejects the pod.
+    const full = ((await evidence.list("nodes")) ?? []).filter((node) => trueCondition(node, "DiskPressure"));
+    if (full.length > 0 || why.includes("disk-pressure"))
+      return `cannot start, as the disk of ${list(full.map(({ metadata }) => metadata.name)) || "a node"} is full; free space, or enlarge it (docs/runbooks/node-disk-full.md)`;
     fixes.push(`add ${settingOf(subject, "placement.tolerations", "tolerations")}`);
+  }
   return `fits on no node (${why}); ${list([...fixes, "add a node"], "or")}`;
 }
 

@@ -68,6 +68,7 @@ run_kubelet() {
 }
 # Restores routes and addresses of the network step, as a systemd unit does at boot.
 [ ! -x /etc/kubernetes/quorum/network.sh ] || /etc/kubernetes/quorum/network.sh
+[ ! -x /etc/kubernetes/quorum/release-leases.sh ] || /etc/kubernetes/quorum/release-leases.sh >/dev/null 2>&1 &
 keep containerd true containerd --config /etc/containerd/config.toml &
 keep kubelet "[ -e /var/lib/kubelet/config.yaml ] || [ -e $etcd_alone ]" run_kubelet &
 wait

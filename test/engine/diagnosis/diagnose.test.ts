@@ -21,6 +21,7 @@ interface Scene {
   readonly container?: Fields;
   readonly sidecar?: Fields;
   readonly pod?: Fields | false;
+  readonly nodeConditions?: readonly object[];
   readonly isTerminating?: boolean;
   readonly workload?: Fields;
   readonly labels?: Fields;
@@ -70,7 +71,9 @@ async function linesOf(scene: Scene): Promise<string> {
       inApps("Pod", "db-0", { metadata: { labels: { app: "db" } }, status: { phase: "Running", podIP: "10.244.0.9" } }),
     ],
     networkpolicies: [inApps("NetworkPolicy", "web", { spec: { podSelector: {}, policyTypes: ["Egress"], egress } })],
-    nodes: [object("Node", "a", { status: { allocatable: { memory: "8Gi", cpu: "4" } } })],
+    nodes: [
+      object("Node", "a", { status: { allocatable: { memory: "8Gi", cpu: "4" }, conditions: scene.nodeConditions } }),
+    ],
   };
   const call = ([verb, kind = ""]: readonly string[]) => {
     if (verb === "get") return Promise.resolve(JSON.stringify({ items: lists[kind] }));
@@ -431,6 +434,14 @@ test.each<[string, Scene, string | RegExp]>([
       },
     },
     "free space on the node's disk",
+  ],
+  [
+    "a full disk, whose taint the scheduler does not name",
+    {
+      pod: unschedulable("1 node(s) had untolerated taint(s)"),
+      nodeConditions: [{ type: "DiskPressure", status: "True" }],
+    },
+    "cannot start, as the disk of a is full",
   ],
   [
     "a quota",

@@ -20,6 +20,10 @@ const ofKind = (input: KubeadmSettings, kind: string, mirror?: string) =>
 
 describe("kubeadm init's configuration", () => {
   it("has every kind that one host needs", () => {
+    const longLease = [
+      { name: "leader-elect-lease-duration", value: "60s" },
+      { name: "leader-elect-renew-deadline", value: "55s" },
+    ];
     expect(documentsOf(settings({ certSans: ["k8s.example.com"] }))).toEqual([
       {
         apiVersion: "kubeadm.k8s.io/v1beta4",
@@ -49,8 +53,8 @@ describe("kubeadm init's configuration", () => {
           extraArgs: apiServerFlags(settings()),
           extraVolumes: apiServerVolumes(settings()),
         },
-        controllerManager: { extraArgs: controllerManagerFlags(settings()) },
-        scheduler: { extraArgs: schedulerFlags(settings()) },
+        controllerManager: { extraArgs: [...controllerManagerFlags(settings()), ...longLease] },
+        scheduler: { extraArgs: [...schedulerFlags(settings()), ...longLease] },
         etcd: { local: { extraArgs: etcdFlags(settings()) } },
       },
       kubeletDocument(settings()),

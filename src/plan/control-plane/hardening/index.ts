@@ -15,3 +15,6 @@ export {
   reservedLines,
   shutdownLines,
 } from "./kubelet-config.ts";
+export { ballast, diskReserveLines, isSingleServer, reserveGiB } from "./disk-reserve.ts";
+export { releaseLeasesLines } from "./leader-election.ts";
+export { watchHostLines, watchUnit } from "./watch-host.ts";

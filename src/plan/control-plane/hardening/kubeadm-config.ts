@@ -21,6 +21,7 @@ import {
   schedulerFlags,
 } from "./hardening.ts";
 import { kubeletDocument } from "./kubelet-config.ts";
+import { withLongLease } from "./leader-election.ts";
 
 const kubeadmApi = "kubeadm.k8s.io/v1beta4";
 const controlPlaneTaint = { key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" };
@@ -105,8 +106,8 @@ function clusterDocument(settings: KubeadmSettings, plan: ControlPlanePlan, mirr
       extraArgs: [...apiServerFlags(settings), ...layoutFlags(plan)],
       extraVolumes: apiServerVolumes(settings),
     },
-    controllerManager: { extraArgs: controllerManagerFlags(settings) },
-    scheduler: { extraArgs: schedulerFlags(settings) },
+    controllerManager: { extraArgs: withLongLease(controllerManagerFlags(settings), plan) },
+    scheduler: { extraArgs: withLongLease(schedulerFlags(settings), plan) },
     ...(plan.etcdMode === "external" ? externalEtcd(plan) : etcdDocument(settings)),
     // A custom repository makes kubeadm look for CoreDNS without the directory that it has upstream.
     ...(mirror === undefined

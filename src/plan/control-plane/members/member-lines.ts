@@ -1,5 +1,5 @@
 import { contentHash, shellText } from "../../util/index.ts";
-import { kubeletDocument, oldFileLines, reservedLines } from "../hardening/index.ts";
+import { diskReserveLines, kubeletDocument, oldFileLines, reservedLines } from "../hardening/index.ts";
 import {
   hostDirectory,
   type KubeadmSettings,
@@ -70,7 +70,7 @@ function etcdLines(host: PlannedHost, config: string): string[] {
 
 /** Script that applies changed settings to a running kubelet. */
 export function kubeletScript(settings: KubeadmSettings, host: PlannedHost): string {
-  const reserved = reservedLines(settings, host, patchesDirectory).join("\n");
+  const reserved = [...reservedLines(settings, host, patchesDirectory), ...diskReserveLines(settings, host)].join("\n");
   return shellText("hosts/kubelet-change.sh", {
     host: host.name,
     address: host.address,

@@ -23,6 +23,7 @@ export {
 } from "./resize.ts";
 export { type LocalVolume, parseDrainBlockers, type DrainBlockers, drainBlockersScript } from "./drain-blockers.ts";
 export { formatOperation } from "./format-operation.ts";
+export { type FreedDisk, freeDiskScript, parseFreedDisk } from "./free-disk.ts";
 export { repairOperation, repairProblems } from "./repair-member.ts";
 export { recoverProblems, sourceProblems } from "./recover-problems.ts";
 export { joinedOperation, recoverOperation } from "./recover.ts";

@@ -22,15 +22,18 @@ import {
 import { eventsProbeLines } from "../members/index.ts";
 import {
   asksForServing,
+  diskReserveLines,
   kernelSettings,
   kubeletPatch,
   memberFileLines,
   protectsKernel,
+  releaseLeasesLines,
   reservedLines,
   servingLines,
   shutdownLines,
   signingLines,
   toYaml,
+  watchHostLines,
 } from "../hardening/index.ts";
 import { noBalancerLines } from "../balancer/index.ts";
 import { proxyLines, registryLines, serviceLines } from "./host-services.ts";
@@ -91,8 +94,15 @@ export function prepareScript(context: StepContext, host: PlannedHost): string {
     ...(protectsKernel(settings, host) ? protectLines(key) : []),
     putFile(`${patchesDirectory}/kubeletconfiguration0+merge.yaml`, "644", toYaml([kubeletPatch(host)])),
     ...reservedLines(settings, host, patchesDirectory),
+    ...diskReserveLines(settings, host),
+    ...watchHostLines(settings, host),
     ...(host.role === "control-plane"
-      ? [...memberFileLines(settings), ...eventsProbeLines(plan), ...requestPatchLines(settings)]
+      ? [
+          ...memberFileLines(settings),
+          ...eventsProbeLines(plan),
+          ...requestPatchLines(settings),
+          ...releaseLeasesLines(settings, plan),
+        ]
       : []),
     ...noBalancerLines(plan, host),
     ...renewalLines(context, host),
