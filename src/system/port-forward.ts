@@ -11,6 +11,7 @@ const connectSeconds = 15;
 
 /**
  * @param localPort on loopback. @default any free one
+ * @param signal ends the forward, and with it all its connections
  * @throws with kubectl's message
  */
 export function forwardPort(
@@ -19,7 +20,9 @@ export function forwardPort(
     { readonly service: string } | { readonly pod: string }
   ),
   localPort?: number,
+  signal?: AbortSignal,
 ): Promise<Forward> {
+  signal?.throwIfAborted();
   const { namespace, port } = target;
   const ports = [
     "pod" in target ? `pod/${target.pod}` : `service/${target.service}`,
@@ -46,6 +49,7 @@ export function forwardPort(
       resolve({ port: Number(local), hasEnded: () => output.hasEnded, [Symbol.dispose]: () => void child.kill() });
     });
     child.stderr.setEncoding("utf8").on("data", (text: string) => (output.err = (output.err + text).slice(-2000)));
+    signal?.addEventListener("abort", () => fail(new Error("no answer in time")));
     child.once("error", fail);
     child.once("close", () => fail(new Error(withoutKubeconfig(output.err).trim() || "kubectl port-forward exited")));
   });

@@ -40,7 +40,9 @@ exit "$code"`,
 export async function fakeKubectl(): Promise<{ cluster: StoredCluster; writes: string[] }> {
   const [cluster, writes] = [new StoredCluster(temporaryDirectory()), [] as string[]];
   await serveProgram("kubectl", "-f -", (args, input) => {
-    const isRead = args.some((word) => ["get", "can-i", "config", "proxy", "logs", "--dry-run=server"].includes(word));
+    const isRead = args.some((word) =>
+      ["get", "can-i", "config", "proxy", "port-forward", "logs", "--dry-run=server"].includes(word),
+    );
     if (!isRead) writes.push(args.join(" "));
     return cluster.kubectl(args, input);
   });

@@ -53,7 +53,7 @@ const searchedMembers = 20;
 export async function readStatus(
   members: readonly OutlinedMember[],
   settings: StatusSettings,
-): Promise<{ workloads: WorkloadStatus[]; nodeWarnings: string[] }> {
+): Promise<{ workloads: WorkloadStatus[]; nodeWarnings: string[]; ownNodes: readonly KubeObject[] }> {
   const { kubectl, outline, isNamed, checksAll, nodeSeconds } = settings;
   const evidence = new Evidence(kubectl, new Map(), nodeSeconds);
   const services = new Map(
@@ -108,7 +108,8 @@ export async function readStatus(
   const nodeWarnings = [...down, ...silent].map(
     ([node, state]) => `node ${node} ${state}; check that host and its kubelet`,
   );
-  return { workloads, nodeWarnings };
+  const ownNodes = outline.hasOwnHosts ? await evidence.list("nodes") : undefined;
+  return { workloads, nodeWarnings, ownNodes: ownNodes ?? [] };
 }
 
 /** An existing cluster can have thousands of nodes, so there only those of the pods that are not ready count. */

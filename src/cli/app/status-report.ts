@@ -10,6 +10,8 @@ import { type Serving, servingLine } from "../../operations/records/release.ts";
 /** What `status` shows; with --json, its output. */
 export interface StatusReport {
   readonly stack: string;
+  /** What the owner has to do, such as freeing a disk or rebooting a server. @default nothing */
+  readonly due?: readonly string[];
   /** The latest one; undefined if none is recorded. */
   readonly release?: ReleaseSummary | undefined;
   /** Undefined if the app may have the objects of several releases. */
@@ -27,10 +29,12 @@ export interface StatusReport {
 
 /** @param columns lines are wrapped to this width. @default that of the terminal; none in a pipe */
 export function statusLines(
-  { stack, release, serving, workloads, warnings, watched = [], metrics, current }: StatusReport,
+  { stack, due = [], release, serving, workloads, warnings, watched = [], metrics, current }: StatusReport,
   columns: number = process.stdout.isTTY ? process.stdout.columns : Infinity,
 ): string[] {
-  if (workloads.length === 0) return [`stack ${stack} has no services or jobs`];
+  // These come first, as a full disk is the cause of every problem below.
+  const dueLines = due.length === 0 ? [] : [...due.flatMap((line) => wrap(`due: ${line}`, columns)), ""];
+  if (workloads.length === 0) return [...dueLines, `stack ${stack} has no services or jobs`];
   const table = planTable(["name", "ready", "restarts", "age", "state"], workloads.map(cellsOf), "text").split("\n");
   const rows = table.map((row, index) => ((workloads[index - 1]?.problems.length ?? 0) > 0 ? paint("red", row) : row));
   const problems = workloads.map(({ problems }) => problems);
@@ -53,6 +57,7 @@ export function statusLines(
     ],
   ];
   return [
+    ...dueLines,
     ...(release === undefined ? [] : releaseLines(release, serving).flatMap((line) => wrap(line, columns))),
     ...rows,
     ...paragraphs.flatMap((lines) => (lines.length === 0 ? [] : ["", ...lines.flatMap((line) => wrap(line, columns))])),

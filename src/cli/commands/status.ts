@@ -13,17 +13,24 @@ import type { OutlinedMember } from "../../operations/records/outline.ts";
 import type { PrometheusEndpoint } from "../../program/cluster/prometheus-query.ts";
 import { shareReads } from "../../system/read-proxy.ts";
 import { findUnrecordedImages } from "../../operations/records/running-release.ts";
+import { dueAlerts } from "../../operations/due/due-alerts.ts";
+import { dueOnNodes } from "../../operations/due/due-nodes.ts";
+import { controlPlaneIn, readUncheckedFiles } from "../running/unchecked-files.ts";
 
 /** Up to this number of services, a process in each pod costs little. */
 const fewServices = 5;
 /** The longest wait for one answer of the API server or of a node. */
 const requestSeconds = 10;
+/** With --watch, alerts are read this often, as each reading takes a process. */
+const alertMilliseconds = 30_000;
 
 /** `npx quorum status`: what runs, and what is wrong with it. Exits with code 1 if it finds a problem. */
 export async function status(argv: string[]): Promise<number> {
   const { words, options } = readWords("status", argv);
   using _reads = shareReads();
-  const { outline, kubectl, id, latest } = await openRunningStack(options, requestSeconds);
+  const { outline, kubectl, id, latest } = await openRunningStack(options, requestSeconds).catch((error: unknown) => {
+    throw withDiskHint(error, options);
+  });
   const { prometheus } = outline;
   const members = selectMembers(outline.members, words);
   const services = outline.members.filter(({ kind }) => kind === "service");
@@ -38,8 +45,18 @@ export async function status(argv: string[]): Promise<number> {
     const unrecorded = hasBuilds ? await findUnrecordedImages(kubectl, location, options.stack, release) : [];
     return { release: summaryOf(release), serving: servingOf(release, unrecorded) };
   };
+  let alerts = { lines: [] as string[], until: 0 };
+  const readAlerts = async (): Promise<string[]> => {
+    if (!isNamed && performance.now() > alerts.until)
+      alerts = {
+        lines: await dueAlerts(kubectl, prometheus, options.stack),
+        until: performance.now() + alertMilliseconds,
+      };
+    return alerts.lines;
+  };
   const read = async (): Promise<StatusReport> => {
-    const [releases, { workloads, nodeWarnings }, metrics, watched, current] = await Promise.all([
+    const [alertLines, releases, { workloads, nodeWarnings, ownNodes }, metrics, watched, current] = await Promise.all([
+      readAlerts(),
       readReleases(),
       readStatus(members, { kubectl, outline, isNamed, checksAll, nodeSeconds: requestSeconds }),
       only && prometheus && metricsOf(kubectl, prometheus, only),
@@ -48,8 +65,10 @@ export async function status(argv: string[]): Promise<number> {
         import("../app/watched-status.ts").then(({ readWatched }) => readWatched(kubectl, prometheus, only)),
       only && outline.isShared ? readCurrentUsage(kubectl, only) : undefined,
     ]);
+    const due = [...dueOnNodes(ownNodes, options.stack), ...alertLines];
     return {
       stack: options.stack,
+      ...(due.length > 0 && { due }),
       ...releases,
       workloads,
       warnings: [...nodeWarnings, ...new Set(members.flatMap(({ warnings }) => warnings))],
@@ -62,6 +81,16 @@ export async function status(argv: string[]): Promise<number> {
   const report = await read();
   printLine(options.json ? JSON.stringify(report, null, 2) : statusLines(report).join("\n"));
   return report.workloads.some(({ problems }) => problems.length > 0) ? 1 : 0;
+}
+
+/** A full disk stops etcd, so the cluster cannot report it. */
+function withDiskHint(error: unknown, options: Options): unknown {
+  if (!(error instanceof NoResponseError)) return error;
+  const files = readUncheckedFiles(options);
+  const { mode, local } = files === undefined ? {} : controlPlaneIn(files, options);
+  if (mode !== "kubeadm" || local === true) return error;
+  const hint = `a full disk also stops the API; check for one with npx quorum control-plane free-disk --show --stack ${options.stack}`;
+  return new NoResponseError(`${error.message}\n${hint}`);
 }
 
 async function metricsOf(

@@ -17,6 +17,7 @@ import { omitKnownAdvice } from "../releases/known-advice.ts";
 import type { AppSource, Caller, Deployment, DeployRun } from "./deployment.ts";
 import { resolveApp } from "./resolve-app.ts";
 import { chooseRebuilds } from "../images/choose-rebuilds.ts";
+import { printDue } from "./print-due.ts";
 
 /** A step returns a new run if it changes the stack's configuration, or has a result for later steps. */
 type Step =
@@ -73,6 +74,7 @@ const rows: readonly Row[] = [
   { step: steps.verifyCertificates, isFinal: true, preview: "skip" },
   { step: warnOfQuietFaults, isFinal: true, preview: "skip" },
   { step: printOutputs, except: ["pulumi"], isFinal: true, preview: "skip" },
+  { step: printDue, from: newApp, only: ["command", "pulumi"], isFinal: true, preview: "skip" },
 ];
 
 const rowsOf = ({ app, caller, isStage = false }: Deployment): Row[] =>

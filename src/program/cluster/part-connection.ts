@@ -35,9 +35,10 @@ export async function connectToPart(
   kubectl: KubectlClient,
   { namespace, tls }: PartEndpoint,
   target: { readonly port: number } & ({ readonly service: string } | { readonly pod: string }),
+  signal?: AbortSignal,
 ): Promise<PartConnection> {
   const secure = tls && { servername: tls.serverName, ca: await readAuthority(kubectl, namespace, tls.secret) };
-  const forward = await forwardPort(kubectl, { namespace, ...target });
+  const forward = await forwardPort(kubectl, { namespace, ...target }, undefined, signal);
   const request = async (path: string, json?: unknown): Promise<string> => {
     const post = json === undefined ? {} : { method: "POST", headers: { "content-type": "application/json" } };
     const options = {
@@ -46,6 +47,7 @@ export async function connectToPart(
       path,
       timeout: responseMilliseconds,
       agent: false as const,
+      signal,
       ...post,
     };
     const response = await new Promise<IncomingMessage>((resolve, reject) => {

@@ -23,8 +23,14 @@ export async function readPrometheus(
   kubectl: KubectlClient,
   endpoint: PrometheusEndpoint,
   expressions: readonly string[],
+  signal?: AbortSignal,
 ): Promise<unknown[]> {
-  using prometheus = await connectToPart(kubectl, endpoint, { service: "prometheus", port: parts.prometheus.port });
+  using prometheus = await connectToPart(
+    kubectl,
+    endpoint,
+    { service: "prometheus", port: parts.prometheus.port },
+    signal,
+  );
   const answers = expressions.map((query) =>
     prometheus.request(`/api/v1/query?${new URLSearchParams({ query }).toString()}`),
   );
