@@ -30,7 +30,7 @@ const units = {
   cpuMillis: { title: "CPU", unit: "m" },
   diskGiB: { title: "disk", unit: " GiB" },
 } as const;
-/** The kubelet evicts pods once this share of the disk is used. */
+/** The kubelet evicts pods once this share of the disk is used. A single server goes further, but also has its ballast. */
 const usableDisk = 0.85;
 /** Number of workloads or claims that a message names. */
 const shownNames = 5;
