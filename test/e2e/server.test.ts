@@ -55,6 +55,7 @@ test("init and up take a Compose app to HTTPS on a new server", async () => {
   await expectOrders(0);
   await visit("/order?[1-50]");
   await expectOrders(50);
+  expect(await shop.kubectl("get nodes -o wide")).toContain("containerd://2.");
 });
 
 test("the kubelet has the users' thresholds and reservations, and watches the server's own disk", async () => {

@@ -1,6 +1,10 @@
 import { apiPort, internalEndpoint } from "../../plan/control-plane/layout/index.ts";
-import { moveOperation, moveProblems, previousAddress } from "../../plan/control-plane/operations/move.ts";
-import { endpointHost } from "../../plan/control-plane/operations/index.ts";
+import {
+  endpointHost,
+  moveOperation,
+  moveProblems,
+  previousAddress,
+} from "../../plan/control-plane/operations/index.ts";
 import { hasOneHost } from "../../plan/control-plane/steps/index.ts";
 import { refuse } from "../../plan/util/index.ts";
 import { queryHosts } from "../hosts/run-operation.ts";

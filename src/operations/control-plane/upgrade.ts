@@ -1,7 +1,12 @@
 import { list, refuse } from "../../plan/util/index.ts";
 import type { HostFindings } from "../../plan/control-plane/members/index.ts";
-import { containerdOperation, upgradeCheckScript } from "../../plan/control-plane/operations/upgrade-containerd.ts";
-import { upgradeOf, upgradeOperation, upgradeProblems } from "../../plan/control-plane/operations/index.ts";
+import {
+  containerdOperation,
+  upgradeCheckScript,
+  upgradeOf,
+  upgradeOperation,
+  upgradeProblems,
+} from "../../plan/control-plane/operations/index.ts";
 import { pause } from "../../system/process.ts";
 import { checkRunningApp, deployRunningApp } from "./keep-app.ts";
 import { onAllHosts, stageRelease } from "../hosts/prepare-hosts.ts";
