@@ -101,8 +101,6 @@ function fileLines(context: StepContext, previous: string): string[] {
   const { first } = plan;
   const config = `${hostDirectory}/moved.yaml`;
   return [
-    // A renewal that has started at boot would hold the lock while it waits for etcd.
-    "systemctl stop quorum-renew.service 2>/dev/null || true",
     waitForKubeadmLines(first),
     `printf '%s\\n' ${previous} ${first.address} >>${movingFile}`,
     readdress(first.address),
