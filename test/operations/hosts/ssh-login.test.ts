@@ -50,6 +50,7 @@ test("a command replaces a copy of admin.conf with a login, whose end does not d
     "Pulumi.dev.yaml": {
       controlPlane: {
         mode: "kubeadm",
+        clusterName: "shop",
         kubernetesVersion: "1.37.2",
         ssh: { agent: true },
         hosts: { a: { address: "192.0.2.1" } },
