@@ -457,7 +457,6 @@ export const commands: Readonly<Record<string, Command>> = {
         summary: "make room on a full disk, so that pods start again",
         arguments: ["[HOST]"],
         options: ["delete", "yes"],
-        ignores: ["engine", "timeout", "markdown"],
         meanings: {
           show: { help: "only list the largest volumes and files" },
           yes: { help: "confirm --delete without a prompt" },

@@ -77,7 +77,7 @@ describe("the command line", () => {
     [
       ["control-plane", "explode"],
       1,
-      /^quorum: "explode" is not a subcommand of control-plane; use resize, restart, endpoint, renew, replace, recover or upgrade\n$/,
+      /^quorum: "explode" is not a subcommand of control-plane; use resize, restart, free-disk, endpoint, renew, replace, recover or upgrade\n$/,
     ],
   ])("%j fails with one message", async (args, code, message) => {
     const ended = await run(...args);

@@ -47,6 +47,7 @@ systemctl restart kubelet
 ## A new kubelet reports no pressure until it has measured the disk.
 sleep 15
 wait_for @waitSeconds@ has_no_pressure || end_with stuck
-systemctl start @unit@.service >/dev/null 2>&1 || true
+## A controller manager that has crashed would wait for its own Lease.
+for unit in quorum-release-leases @unit@; do systemctl start $unit.service >/dev/null 2>&1 || true; done
 measure_disk
 end_with freed
