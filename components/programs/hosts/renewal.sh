@@ -37,7 +37,7 @@ is_left() {
 
 issue() {
   ## kubeadm would leave empty files on a full disk.
-  [ "$(stat -f -c %f .)" -gt 1024 ] || fail "the disk of @host@ is full, so its certificates are not renewed"
+  [ "$(stat -f -c %f .)" -gt 16384 ] || fail "the disk of @host@ is full, so its certificates are not renewed"
   { find pki -type f; find . -maxdepth 1 -name '*.conf' ! -name kubelet.conf; } | tar -cf $saved.new -T -
   sync $saved.new
   mv $saved.new $saved
