@@ -45,19 +45,24 @@ test("a command replaces a copy of admin.conf with a login, whose end does not d
     code: 0,
     text: `quorum-operation\n${kubeconfigOf("kubernetes-admin")}---\n${hostSeconds}\n---\n${issued}`,
   }));
-  const { root, text } = await runInClone("status --stack dev", {
-    "Pulumi.yaml": "name: shop\nruntime: nodejs\nconfig: { quorum:owner: shop-1 }\n",
-    "Pulumi.dev.yaml": {
-      controlPlane: {
-        mode: "kubeadm",
-        clusterName: "shop",
-        kubernetesVersion: "1.37.2",
-        ssh: { agent: true },
-        hosts: { a: { address: "192.0.2.1" } },
+  const { root, text } = await runInClone(
+    "status --stack dev",
+    {
+      "Pulumi.yaml": "name: shop\nruntime: nodejs\nconfig: { quorum:owner: shop-1 }\n",
+      "Pulumi.dev.yaml": {
+        monitoring: { prometheus: { enabled: false } },
+        controlPlane: {
+          mode: "kubeadm",
+          clusterName: "shop",
+          kubernetesVersion: "1.37.2",
+          ssh: { agent: true },
+          hosts: { a: { address: "192.0.2.1" } },
+        },
       },
+      ".quorum/dev.kubeconfig": `${kubeconfigOf("kubernetes-admin")}users: [{ user: { client-key-data: b2xk } }]\n`,
     },
-    ".quorum/dev.kubeconfig": `${kubeconfigOf("kubernetes-admin")}users: [{ user: { client-key-data: b2xk } }]\n`,
-  });
+    { CI: "" },
+  );
   expect(scripts.join(), text).toMatch(/--validity-period 4h --client-name '?ssh:/);
   const kubeconfig = readFileSync(join(root, ".quorum/dev.kubeconfig"), "utf8");
   expect(kubeconfig).toMatch(/name: kubernetes-admin@shop[^]*login-plugin.mjs/);
