@@ -92,6 +92,12 @@ export function adoptCiKubeconfig(file: string, stack: string, owner = ""): void
   if (text !== undefined && text !== (present && textOf(present))) writePrivate(file, text);
 }
 
+/** The kubeconfig in a file, if it is of a person's account. The credential of Pulumi's state must not replace it, and outlive its revocation. */
+export function personalKubeconfig(file: string): string | undefined {
+  const [login] = readLogins(file);
+  return login !== undefined && /^quorum\..+--/.test(String(login.context["user"])) ? textOf(login) : undefined;
+}
+
 const hostOf = ({ cluster }: Login): string => attempt(() => new URL(String(cluster["server"])).hostname) ?? "";
 
 /** The user's own context that logs in to one of these hosts with a token, under the name of an account; undefined without one. */

@@ -4,7 +4,7 @@ import { fromHome } from "../../config/home-path.ts";
 import type { Config } from "../../config/parse.ts";
 import { type Workspace, writePrivate } from "../../system/files.ts";
 import type { KubectlTarget } from "./kubectl.ts";
-import { adoptCiKubeconfig, readCiKubeconfig } from "./ci-kubeconfig.ts";
+import { adoptCiKubeconfig, personalKubeconfig, readCiKubeconfig } from "./ci-kubeconfig.ts";
 import { internalServerOf, withServers } from "../../system/api-address.ts";
 import { authorityOf, validLogin } from "../../system/ssh-login.ts";
 
@@ -12,7 +12,7 @@ import { authorityOf, validLogin } from "../../system/ssh-login.ts";
 export function kubeconfigPath(kubeconfig: string, workspace: Workspace, stack: string): string {
   if (!kubeconfig.includes("\n") && !kubeconfig.trimStart().startsWith("{")) return kubeconfig;
   const file = kubeconfigFile(workspace, stack);
-  const login = validLogin(file);
+  const login = validLogin(file) ?? personalKubeconfig(file);
   if (login === undefined || authorityOf(login) !== authorityOf(kubeconfig)) writePrivate(file, kubeconfig);
   return file;
 }
