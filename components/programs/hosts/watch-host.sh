@@ -12,8 +12,8 @@ needs_restart() {
 keep_ballast() {
   ## After free-disk, pods need the room to pull their images again, and a database to compact its files.
   [ "$percent" -lt 60 ] || [ -z "$(find /run/quorum-watch -name freed -mmin -60)" ] || return 0
-  if [ ! -e @ballast@ ] && [ "$free" -ge @ballastFromMiB@ ] && grep -q 'imagefs.available: @reserve@$' /var/lib/kubelet/config.yaml; then
-    fallocate -l @ballastMiB@M @ballast@ || rm -f @ballast@
+  if [ ! -s @ballast@ ] && [ "$free" -ge @ballastFromMiB@ ] && grep -q 'imagefs.available: @reserve@$' /var/lib/kubelet/config.yaml; then
+    fallocate -l @ballastMiB@M @ballast@ || : >@ballast@
     measure_disk
   fi
 }
