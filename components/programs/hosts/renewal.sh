@@ -93,6 +93,8 @@ if ! { [ -e admin.conf ] && take_turn; }; then
 fi
 is_left 3 || issue
 while read -r name container; do restart "$name" "$container" </dev/null; done <$outdated
+## The only controller manager would otherwise wait a minute for the Lease of its earlier process.
+systemctl start quorum-release-leases 2>/dev/null || true
 rm $outdated
 echo "the new certificates of @host@ are in use"
 [ $has_turn = false ] || wait_for 10 api annotate configmap quorum-renewal turn- >/dev/null
