@@ -44,5 +44,5 @@ test("one up of this release fails no request, keeps the rows, and takes admin.c
   expect(await shop.shown(`${up} --verbose`)).toContain("nothing to change");
 });
 
-for (const part of [updates, certificates, colleague, fullDisk, eachRole, move])
+for (const part of [updates, eachRole, certificates, colleague, fullDisk, move])
   describe(part.name, () => part({ internet, server, shop }));

@@ -53,8 +53,7 @@ ${line.startsWith("open") ? untilForwarded : `echo key-${Date.now()} | ${command
           await clone.shell("git checkout --quiet .");
         }
         const output = await run(line);
-        // The code of `status` is its verdict on the pods, which a reboot may just have restarted.
-        expect.soft(output, line).toMatch(line === "status" ? /^ +web +1\/1 /m : /exit 0\n$/);
+        expect.soft(output, line).toMatch(/exit 0\n$/);
         expect.soft(output, line).not.toMatch(/forbidden|^quorum:/im);
       }
     });
