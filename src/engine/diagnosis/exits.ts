@@ -1,5 +1,11 @@
 import { minReadySeconds } from "../../plan/services/index.ts";
-import { type ContainerStatus, containerOf, type LiveProbe, podSpecOf } from "../kubernetes/live-fields.ts";
+import {
+  containerOf,
+  type ContainerStatus,
+  type LiveProbe,
+  podSpecOf,
+  trueCondition,
+} from "../kubernetes/live-fields.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 import { wrongAddresses } from "./addresses.ts";
 import { type Cause, duration, secondsBetween, settingOf, type Subject } from "./cause.ts";
@@ -21,6 +27,9 @@ export function hasExited(pod: KubeObject, { name, state, lastState, ready }: Co
   const mayEnd = restartPolicy !== "Always" || initContainers.some((container) => container.name === name);
   if (ended.exitCode === 0 && mayEnd) return false;
   if (state?.running === undefined) return true;
+  // A new sandbox shows that the whole pod was stopped, as when its server moves.
+  const sandboxStart = trueCondition(pod, "PodReadyToStartContainers")?.lastTransitionTime ?? "";
+  if (ready === true && Date.parse(sandboxStart) > Date.parse(ended.finishedAt ?? "")) return false;
   const doubled = 2 * secondsBetween(ended.startedAt, ended.finishedAt);
   const proofSeconds = Math.max(ready ? minReadySeconds : 60, Math.min(doubled, recoveredSeconds));
   return secondsBetween(state.running.startedAt) < proofSeconds;

@@ -488,6 +488,16 @@ test.each<[string, Scene]>([
     "a restart of the node",
     { workload: ready, state: runs(5, { ready: true, lastState: ended({ reason: "Unknown" }) }) },
   ],
+  [
+    "a pod that was stopped as a whole",
+    {
+      workload: ready,
+      state: runs(5, { ready: true, lastState: ended() }),
+      pod: {
+        conditions: [{ type: "PodReadyToStartContainers", status: "True", lastTransitionTime: "2100-01-01T00:00:00Z" }],
+      },
+    },
+  ],
   ["one lost packet of an allowed call", { ...serving, sockets: [attempts("10.96.0.7", 8200, 1)], egress: [toStore] }],
   ["an SDK that tries the metadata service", { ...serving, sockets: [attempts("169.254.169.254", 80)] }],
   ["a node that is joining", { pod: unschedulable("untolerated taint {node.kubernetes.io/not-ready: }") }],

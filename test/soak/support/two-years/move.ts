@@ -36,6 +36,9 @@ export function move({ internet, server, shop }: Story): void {
 
     const orders = (): Promise<string> => shop.curl("https://shop.example.com/orders");
     await expect.poll(orders, { timeout: 180_000, interval: 2000 }).toBe(`${count} ordered, ${count} shipped`);
+    await expect
+      .poll(() => shop.typed("npx quorum status --stack prod"), { timeout: 90_000, interval: 5000 })
+      .not.toContain("crashing");
     expect(await memory()).toBeGreaterThan(memoryBefore);
     const settings = "nft list table inet quorum; cat /etc/hosts /etc/kubernetes/*.conf /etc/kubernetes/manifests/*";
     expect((await server.trySsh(settings)).stdout).not.toContain(previous);
