@@ -62,7 +62,7 @@ export const hasLoginFailed = (kubeconfig: string): boolean =>
 
 /**
  * Whether the hosts are to be asked for a login, although a kubeconfig file exists. A shared credential, of an earlier release or of
- * Pulumi's state, is replaced by one. Whoever has no SSH keeps that credential, and waits for the hosts only once a day.
+ * Pulumi's state, is replaced by one. Anyone who has no SSH keeps that credential, and waits for the hosts only once a day.
  */
 export function isLoginDue(kubeconfig: string): boolean {
   const text = textOf(kubeconfig);

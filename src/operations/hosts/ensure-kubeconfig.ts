@@ -16,7 +16,7 @@ interface MissingKubeconfig {
 /** The attempt for each stack file, so that a command asks new servers, or waits for one that is off, only once. */
 const attempts = new WeakMap<object, Promise<MissingKubeconfig | undefined>>();
 
-/** kubectl calls its plugin several times for one command, and a host may ban whoever fails to log in that often. */
+/** kubectl calls its plugin several times for one command, and a host may ban a client that fails to log in that often. */
 const retryMilliseconds = 10_000;
 
 /**

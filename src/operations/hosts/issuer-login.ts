@@ -4,7 +4,7 @@ import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { writePrivate } from "../../system/files.ts";
 import { printToStderr } from "../../system/output.ts";
 
-/** Gives a user of `issuers`, whom the hosts do not admit, the stack's kubeconfig from their own, if that has a login for these hosts. */
+/** Gives a user of `issuers` without SSH access the stack's kubeconfig from their own, if that has a login for these hosts. */
 export function adoptIssuerLogin(stack: Stack): void {
   const { controlPlane, owner = "" } = stack.config();
   if (controlPlane.mode !== "kubeadm" || Object.keys(controlPlane.issuers).length === 0) return;

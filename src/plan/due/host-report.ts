@@ -1,4 +1,4 @@
-import { attempt, list, valueAt } from "../util/index.ts";
+import { attempt, list, parseJson, valueAt } from "../util/index.ts";
 
 /** The annotation of a node in which its host reports what is due, as JSON. */
 export const reportAnnotation = "quorum.dev/host-report";
@@ -26,7 +26,7 @@ export interface HostReport {
 /** @returns undefined for a node that is not a server of quorum, or whose report has another format */
 export function readHostReport(node: object): HostReport | undefined {
   const text = valueAt(node, ["metadata", "annotations", reportAnnotation]);
-  const report = attempt(() => JSON.parse(String(text)) as HostReport | null);
+  const report = attempt(() => parseJson(String(text), reportAnnotation) as HostReport | null);
   return report?.format === 1 ? report : undefined;
 }
 

@@ -10,7 +10,7 @@ const developer = [
 const operator = [...developer, "secret list", "secret rotate", "secret unset", "secret set --stage"];
 const preview = ["preview", "drift"];
 
-/** The commands that each role can run. Whoever can deploy a release can give its pods any Secret, so only `deploy` rolls back. */
+/** The commands that each role can run. Anyone who can deploy a release can give its pods any Secret, so only `deploy` rolls back. */
 export const roleCommands: Readonly<Record<Role, readonly string[]>> = {
   viewer,
   developer,

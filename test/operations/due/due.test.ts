@@ -11,7 +11,6 @@ import { outdatedKubernetes, reportAnnotation } from "../../../src/plan/due/inde
 import { fakeProgram } from "../../support/fake-program.ts";
 import { type CommandRun, installedCopy } from "../../support/installed-copy.ts";
 import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
-import type { StoredObject } from "../../support/stored-cluster.ts";
 
 const shipped = imageCatalog()["kube-apiserver"]?.tag ?? "";
 const disk = { mount: "/", sizeMiB: 40_960, percent: 98, volumes: [{ claim: "apps/db-data", usedMiB: 30_720 }] };
@@ -94,7 +93,7 @@ it("up and status name a full disk, and lead to a command that works without the
   };
   const run = (line: string): Promise<CommandRun> =>
     runInClone(`${line} --stack shop`, { "Pulumi.shop.yaml": stack }, { SSH_AUTH_SOCK: "/dev/null" });
-  cluster.put(node({ disk }, "True") as StoredObject);
+  cluster.put(node({ disk }, "True"));
   const line = `due: ${usage}; ${cure}\n`;
   expect(await run("up --timeout 60")).toMatchObject({ code: 0, text: expect.stringContaining(line) });
   expect((await run("status")).text.split("release 1")[0]).toContain(line);

@@ -23,8 +23,6 @@ beforeAll(async () => {
   await shop.adaptStack();
   internet.setRecords({ "shop.example.com": [server.address] });
   await shop.typed(up);
-  await expect.poll(() => shop.curl("https://shop.example.com/orders"), { timeout: 60_000 }).toContain("0 ordered");
-  await shop.curl("'https://shop.example.com/order?[1-50]'");
 }, 3_600_000);
 
 afterAll(async () => {
@@ -34,6 +32,8 @@ afterAll(async () => {
 });
 
 test("one up of this release fails no request, keeps the rows, and takes admin.conf from the checkout", async () => {
+  await expect.poll(() => shop.curl("https://shop.example.com/orders"), { timeout: 60_000 }).toContain("0 ordered");
+  await shop.curl("'https://shop.example.com/order?[1-50]'");
   expect(shop.read(".quorum/prod.kubeconfig")).toContain("client-key-data");
   await shop.shell(`npm install -D ${await packageArchive()}`);
   await shop.commit();
