@@ -60,10 +60,13 @@ export async function exitCause(
     evidence.lastLog(pod, status),
     mayBeKilled ? evidence.warningsOf(pod) : [],
   ]);
+  // The kubelet reports a probe that keeps failing at least every five minutes, so an older failure has not ended the container.
+  const earliestKill =
+    Date.parse(finishedAt ?? "") - (330 + (podSpecOf(pod).terminationGracePeriodSeconds ?? 30)) * 1000;
   const probe = warnings.find(
     (event) =>
       hasKilled(event.message ?? "", secondsBetween(startedAt, finishedAt), container?.startupProbe) &&
-      lastSeen(event) >= Date.parse(startedAt ?? "") &&
+      lastSeen(event) >= Math.max(Date.parse(startedAt ?? ""), earliestKill) &&
       (event.involvedObject.fieldPath ?? `{${name}}`).endsWith(`{${name}}`),
   );
   if (probe !== undefined) {

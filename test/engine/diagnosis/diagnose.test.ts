@@ -185,6 +185,11 @@ describe("a crash", () => {
     expect(await crash(log, { container: { env: [{ name: "STORE_HOST", value }] } })).toContain(fix);
   });
 
+  test("long after its start is not blamed on the probes of that start", async () => {
+    const events = [{ message: "Startup probe failed: connection refused", lastTimestamp: ago(498) }];
+    expect(await linesOf({ state: crashed({ exitCode: 137, startedAt: ago(500) }), events })).toContain("code 137");
+  });
+
   test("by a liveness probe names that", async () => {
     const events = [{ message: "Liveness probe failed: HTTP probe failed with statuscode: 404" }];
     expect(await linesOf({ state: crashed({ exitCode: 137 }), events })).toMatch(
