@@ -4,6 +4,8 @@
 ##
 ## etcd reads its certificates for each new connection. So no member restarts, and the quorum is never at risk.
 if [ "${1:-}" = watch ]; then
+  ## The shell then ends after its children. With cgroup v1, systemd could miss their end and delay a shutdown.
+  trap 'exit 0' TERM
   while [ -e "$0" ]; do sh "$0" once || sleep 45; sleep 15; done
   exit 0
 fi
