@@ -152,15 +152,13 @@ export class ControlPlane extends pulumi.ComponentResource {
     for (const { name: role, host, script, update = script, input } of hostScripts(context)) {
       const stdin = input === undefined ? undefined : outputOf(created, input);
       const scripts = { create: asUser(script), update: asUser(update), ...(stdin && { stdin }) };
-      // The step that reads the kubeconfig is short, and a change would make its output unknown in a preview.
-      const isPiped = args.pipesScripts === true && role !== kubeconfigStep;
       const mayBoot = !reached.has(host.name);
       reached.add(host.name);
       last = new command.remote.Command(
         `${name}-${role}`,
         {
           connection: connectionOf(args.ssh, host.sshAddress ?? host.address, args.hosts[host.name]?.hostKey, mayBoot),
-          ...(isPiped ? onStandardInput(scripts) : scripts),
+          ...(args.pipesScripts === true ? onStandardInput(scripts) : scripts),
           // Standard output contains secrets: certificates, join tokens, the kubeconfig. Progress goes to standard error.
           logging: "stderr",
           // A stock sshd refuses these variables, and the provider would warn.
@@ -232,7 +230,7 @@ const connectionKeys = ["host", "port", "user", "privateKey", "hostKey", "proxy"
  */
 function ignoredChanges({ keyIsMissing, keyIsPersonal, bastion }: SshArgs, step: string): string[] {
   if (step === kubeconfigStep && pulumi.runtime.isDryRun())
-    return [...connectionKeys.map((key) => `connection.${key}`), "addPreviousOutputInEnv", "create", "update"];
+    return [...connectionKeys.map((key) => `connection.${key}`), "addPreviousOutputInEnv", "create", "update", "stdin"];
   if (keyIsMissing !== true && keyIsPersonal !== true) return [];
   return ["connection.privateKey", ...(bastion ? ["connection.proxy.privateKey"] : [])];
 }

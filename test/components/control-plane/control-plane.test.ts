@@ -103,10 +103,16 @@ describe("a kubeadm control plane", () => {
   });
 
   // The provider makes the output of a changed step unknown, and with the kubeconfig every object would show as changed.
-  it("keeps the kubeconfig known in a preview if only the SSH connection changes", async () => {
+  it("keeps the kubeconfig known in a preview if only the SSH connection or its script changes", async () => {
     const ignored = async (preview: boolean) => (await kubeadm(preview)).get("cp-kubeconfig").ignoreChanges;
     const keys = ["host", "port", "user", "privateKey", "hostKey", "proxy"];
-    expect(await ignored(true)).toEqual([...keys.map((key) => `connection.${key}`), "addPreviousOutputInEnv"]);
+    expect(await ignored(true)).toEqual([
+      ...keys.map((key) => `connection.${key}`),
+      "addPreviousOutputInEnv",
+      "create",
+      "update",
+      "stdin",
+    ]);
     expect(await ignored(false)).toEqual([]);
   });
 
@@ -147,7 +153,7 @@ describe("a kubeadm control plane", () => {
   it("gives the provider short commands, no variables, and time for each host to boot", async () => {
     const recording = await make({ mode: "kubeadm", ssh, ...three, pipesScripts: true });
     for (const { name, inputs } of steps(recording)) {
-      expect(inputs["create"]).toMatch(name === "cp-kubeconfig" ? /^cat \S+$/ : /^bash -s$/);
+      expect(inputs["create"]).toBe("bash -s");
       const connection = { dialErrorLimit: name.endsWith("-prepare") ? 67 : 10 };
       expect(inputs).toMatchObject({ addPreviousOutputInEnv: false, connection });
     }
