@@ -168,9 +168,13 @@ test("--help fits one screen, and names a manual that exists", () => {
   expect(existsSync(/docs\/: (.*)/.exec(help)?.[1] ?? "")).toBe(true);
 });
 
-test("help --all lists every command but those that only Pulumi runs", () => {
+test("help --all lists every command but those that only Pulumi or kubectl runs", () => {
   const help = fullOverview(commands);
-  expect(Object.keys(commands).filter((name) => !help.includes(`\n  ${name} `))).toEqual(["build-image", "supervise"]);
+  expect(Object.keys(commands).filter((name) => !help.includes(`\n  ${name} `))).toEqual([
+    "build-image",
+    "ssh-login",
+    "supervise",
+  ]);
   expect(tooWide(help)).toEqual([]);
 });
 

@@ -104,7 +104,7 @@ it("only a service that may connect to the public URL reaches Traefik's pods", (
   expect(toTraefik("mail")).toEqual([]);
 });
 
-it("from edition 4 on, dashboards, logs and traces have a lower priority than the app, and Traefik and alerts a higher one", () => {
+it("from edition 4 on, and on a single server, dashboards, logs and traces have a lower priority than the app, and Traefik and alerts a higher one", async () => {
   const below = (objects: Record<string, any>) => {
     const priorityOf = (name: string) =>
       Number(objects[`PriorityClass ${objects[name].spec?.template?.spec.priorityClassName}`]?.value);
@@ -113,7 +113,8 @@ it("from edition 4 on, dashboards, logs and traces have a lower priority than th
       .map((name) => name.split(" ")[1])
       .sort();
   };
-  expect(below(before)).toEqual([]);
+  expect(below(await render({ edition: 3, ...withWorker({ address: "192.0.2.12" }) }))).toEqual([]);
+  expect(below(before)).toEqual(below(after));
   expect(below(after)).toEqual(["grafana", "loki", "otel-events", "otel-gateway", "zipkin"]);
 });
 

@@ -28,6 +28,8 @@ export function updates({ server, shop }: { readonly server: RentedServer; reado
     const before = await orders();
     await onServer("kill -INT $(pgrep -ox postgres)");
     await expect.poll(orders, { timeout: 180_000, interval: 3000 }).toBe(before);
+    // For ten minutes, `status` would report that exit to the tests that follow.
+    await shop.typed("npx quorum restart db --stack prod");
   });
 
   test("it pulls the next release, which also turns on security updates", async () => {
