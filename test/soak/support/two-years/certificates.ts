@@ -1,8 +1,6 @@
-import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { failedVisits } from "../../../e2e/support/rented/from-router.ts";
-import { file, storeKey } from "../../../e2e/support/rented/internet.ts";
 import type { RentedServer } from "../../../e2e/support/rented/servers.ts";
 import type { SmallShop } from "../../../e2e/support/rented/small-shop.ts";
 import { awaitRenewals, issueFor, onServer, servedDays, setLifetime } from "./short-certificates.ts";
@@ -47,25 +45,18 @@ sync`,
 
   test("CI then deploys without SSH, and backs up the etcd that started with a certificate that has expired", async () => {
     const key = await shop.typed("npx quorum backup keygen ../etcd-backup.key");
-    const s3 = {
-      endpoint: "https://s3.example.com:9000",
-      bucket: "quorum-prod",
-      caCertificate: readFileSync(file("site.crt"), "utf8"),
-      accessKeyId: { secure: "unset" },
-      secretAccessKey: { secure: "unset" },
-    };
-    shop.edit({ "controlPlane/etcd/backup": { recipients: key.match(/age1\w+/)?.slice(0, 1), store: { s3 } } });
-    for (const name of ["accessKeyId", "secretAccessKey"])
-      await shop.typed(
-        `echo ${storeKey} | npx quorum secret set controlPlane.etcd.backup.store.s3.${name} --stage --stack prod`,
-      );
-    await shop.release("renewed");
+    // This stands for network storage.
+    await onServer(server, "mkdir -p /mnt/archives && mount -t tmpfs tmpfs /mnt/archives");
     const ci = await shop.quickClone();
-    onTestFinished(() => ci.discard());
+    onTestFinished(() => ci.remove());
+    ci.edit({
+      "controlPlane/etcd/backup": { recipients: key.match(/age1\w+/)?.slice(0, 1), store: { folder: "/mnt/archives" } },
+      "services/worker/env/DEPLOYED_BY": "ci",
+    });
     const output = await ci.shown(
-      `CI=true SSH_AUTH_SOCK= KUBECONFIG=${shop.directory}/.quorum/renewal.kubeconfig npx quorum up --stack prod`,
+      `CI=true SSH_AUTH_SOCK= KUBECONFIG=${shop.directory}/.quorum/renewal.kubeconfig npx quorum up --images-from prod --stack prod`,
     );
-    expect(output).toMatch(/✔ .*etcd-backup/);
-    await expect.poll(() => shop.curl("https://shop.example.com"), { timeout: 20_000 }).toBe("renewed");
+    expect(output).toMatch(/^etcd: stored /m);
+    expect(await shop.typed("npx quorum exec worker --stack prod -- printenv DEPLOYED_BY")).toBe("ci\n");
   });
 }
