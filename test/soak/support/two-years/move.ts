@@ -43,8 +43,9 @@ export function move({ internet, server, shop }: Story): void {
     const settings = "nft list table inet quorum; cat /etc/hosts /etc/kubernetes/*.conf /etc/kubernetes/manifests/*";
     expect((await server.trySsh(settings)).stdout).not.toContain(previous);
     expect(await colleague.shown("git pull --quiet && npx quorum logs web --stack prod")).toContain("the shop is open");
-    await ci.shown(
+    const output = await ci.shown(
       `git pull --quiet && SSH_AUTH_SOCK= KUBECONFIG=${credentials} npx quorum up --images-from prod --stack prod`,
     );
+    expect(output).not.toContain("alerts are unknown");
   });
 }
