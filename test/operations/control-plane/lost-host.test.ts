@@ -73,7 +73,7 @@ async function withoutFirstHost() {
     cluster.put(merged(find(kind, name), patch) as StoredObject);
   const stored = cluster.kubectl.bind(cluster);
   cluster.kubectl = (args, input) => {
-    const [, verb, kind = "", name = ""] = / (patch|delete) (\w+) (\S+)/.exec(args.join(" ")) ?? [];
+    const [, verb, kind = "", name = ""] = /(?<!can-i) (patch|delete) (\w+) (\S+)/.exec(args.join(" ")) ?? [];
     if (verb === "patch") change(kind, name, JSON.parse(args[args.indexOf("-p") + 1] ?? ""));
     if (verb === "patch" && name === "db") events.push(`db has ${find(kind, name)?.spec?.replicas} pods`);
     if (verb === "delete" && kind === "pvc") events.push(`delete ${name}`);

@@ -13,7 +13,7 @@ async function firstUp(statusOf: (path: string) => number, images: object = {}, 
   await fakeKubectl();
   await fakeSsh((_, script) => {
     isInstalled ||= /^echo quorum-step$/m.test(script);
-    return !isInstalled && /^sed .+ \S+admin\.conf$/m.test(script)
+    return !isInstalled && /^sed .+ \S+admin\.conf\b/m.test(script)
       ? { code: 0, text: "quorum-operation\n" }
       : undefined;
   });

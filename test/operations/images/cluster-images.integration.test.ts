@@ -55,7 +55,7 @@ async function newServer() {
   const { cluster } = await fakeKubectl();
   const isInstalled = (): boolean => scripts.some((script) => /^echo quorum-step/m.test(script));
   const scripts: string[] = await fakeSsh((_, script) =>
-    !isInstalled() && /^sed .+ \S+admin\.conf$/m.test(script) ? { code: 1, text: "" } : undefined,
+    !isInstalled() && /^sed .+ \S+admin\.conf\b/m.test(script) ? { code: 1, text: "" } : undefined,
   );
   fakeProgram(
     "kubectl",

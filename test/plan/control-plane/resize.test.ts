@@ -216,7 +216,7 @@ describe("a host with a changed address", () => {
 
   it("is kept while its etcd member responds at the old address", () => {
     expect(problems({ ...moved("b"), found: {} })).toEqual([
-      expect.stringMatching(/but its node has 192\.0\.2\.2; set it to/),
+      expect.stringMatching(/but its node has 192\.0\.2\.2; if .* set it back/),
     ]);
   });
 
