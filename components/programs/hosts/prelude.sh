@@ -2,6 +2,8 @@
 ## The start of every host step. POSIX shell, as the host's login shell runs it.
 set -eu
 umask 077
+## ctr would repeat these at each call, and push the cause of a failure out of the last lines.
+export CONTAINERD_SUPPRESS_DEPRECATION_WARNINGS=1
 ## Not exported: kubeadm copies them into the control plane's pods, and kubectl sends its requests there.
 proxies=$(export -p | grep -i '^[^=]*_proxy=' || true)
 for variable in $(echo "$proxies" | sed -n 's/=.*//; s/.* //p'); do unset "$variable"; done
