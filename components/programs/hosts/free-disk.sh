@@ -19,6 +19,7 @@ end_with() {
   exit 0
 }
 
+ballast_size=@ballastMiB@ reserve=@reserveMiB@
 measure_disk
 [ @show@ = false ] || end_with shown
 file=@file@
@@ -32,7 +33,7 @@ if [ -n "$file" ]; then
   measure_disk
 fi
 ## A node reports its pressure some seconds late, and not at all while etcd cannot write.
-if [ "$free" -gt @ballastMiB@ ] && has_no_pressure; then end_with unneeded; fi
+if [ "$free" -gt "$ballast_size" ] && has_no_pressure; then end_with unneeded; fi
 
 mkdir -p /run/quorum-watch
 touch /run/quorum-watch/freed
@@ -40,7 +41,7 @@ rm -f @ballast@
 journalctl --quiet --vacuum-size=100M >/dev/null 2>&1 || true
 apt-get clean >/dev/null 2>&1 || true
 ## Some file systems free blocks in the background.
-has_room() { measure_disk; [ "$free" -gt @reserveMiB@ ]; }
+has_room() { measure_disk; [ "$free" -gt "$reserve" ]; }
 wait_for 5 has_room || end_with full
 ## A running kubelet would keep its condition for five more minutes, and wait as long before it restarts a crashed etcd or database.
 systemctl restart kubelet

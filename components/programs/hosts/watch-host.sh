@@ -2,6 +2,7 @@
 # shellcheck disable=SC2154
 ## Runs every minute on each node. It reports what is due in an annotation of the node, which needs neither SSH nor Prometheus to be read.
 set -u
+ballast_from=@ballastFromMiB@ full_percent=@fullPercent@
 [ -e /etc/kubernetes/kubelet.conf ] || exit 0
 @diskFunctions@
 needs_restart() {
@@ -12,7 +13,7 @@ needs_restart() {
 keep_ballast() {
   ## After free-disk, pods need the room to pull their images again, and a database to compact its files.
   [ "$percent" -lt 60 ] || [ -z "$(find /run/quorum-watch -name freed -mmin -60)" ] || return 0
-  if [ ! -s @ballast@ ] && [ "$free" -ge @ballastFromMiB@ ] && grep -q 'imagefs.available: @reserve@$' /var/lib/kubelet/config.yaml; then
+  if [ ! -s @ballast@ ] && [ "$free" -ge "$ballast_from" ] && grep -q 'imagefs.available: @reserve@$' /var/lib/kubelet/config.yaml; then
     fallocate -l @ballastMiB@M @ballast@ || : >@ballast@
     measure_disk
   fi
@@ -38,7 +39,7 @@ report() {
   state="$(date +%H) $percent $(ls /var/run/reboot-required 2>/dev/null)"
   [ "$state" != "$(cat /run/quorum-watch/reported 2>/dev/null)" ] || return 0
   fields='"format":1'
-  [ "$percent" -lt @fullPercent@ ] || fields="$fields,\"disk\":$(describe_disk)"
+  [ "$percent" -lt "$full_percent" ] || fields="$fields,\"disk\":$(describe_disk)"
   [ -z "$(needs_restart)" ] || fields="$fields,\"outdatedBoot\":\"$(cat /proc/sys/kernel/random/boot_id)\""
   kubectl_as kubelet annotate node @host@ --overwrite "@annotation@={$fields}" >/dev/null && echo "$state" >/run/quorum-watch/reported
 }
