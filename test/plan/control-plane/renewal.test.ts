@@ -2,16 +2,18 @@ import { execSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { planControlPlane } from "../../../src/plan/control-plane/index.ts";
-import { kubeadmDefaults } from "../../../src/plan/control-plane/layout/index.ts";
-import { renewalScript } from "../../../src/plan/control-plane/steps/renewal.ts";
+import { kubeadmDefaults, type KubeadmSettings } from "../../../src/plan/control-plane/layout/index.ts";
+import { renewalLines, renewalScript } from "../../../src/plan/control-plane/steps/renewal.ts";
 import { FakeHost } from "./fake-host.ts";
+import { lines, prelude } from "../../../src/plan/util/index.ts";
 
-const plan = planControlPlane({
+const settings: KubeadmSettings = {
   ...kubeadmDefaults,
   kubernetesVersion: "1.37.2",
   clusterName: "shop",
   hosts: { a: { address: "192.0.2.1", role: "control-plane" } },
-});
+};
+const plan = planControlPlane(settings);
 const certificate = (days: number) =>
   execSync(
     `openssl req -x509 -newkey ed25519 -nodes -subj /CN=test -keyout /dev/null -days ${days} 2>/dev/null`,
@@ -113,4 +115,12 @@ test("a kubelet gets its certificate in the file that it rotates", () => {
     /client-certificate: .*current.pem\n +client-key: .*current.pem/,
   );
   expect(host.calls("systemctl restart")).toHaveLength(1);
+});
+
+test("a host without systemd gets a warning", () => {
+  const { host } = hostWith(300);
+  host.program("systemctl", "exit 1");
+  expect(host.run(lines(prelude, "exec 2>&1", ...renewalLines({ settings, plan }, plan.first)))).toContain(
+    "warning: a does not renew",
+  );
 });

@@ -16,7 +16,10 @@ export function renewalLines({ settings, plan }: StepContext, host: PlannedHost)
     putFile(script, "700", renewalScript(plan, host)),
     // Earlier releases recorded admin.conf as the output of a step, and each deployment reads those records.
     "grep -ls client-key-data /var/lib/quorum/steps/control-plane-kubeconfig.stdout | xargs rm -f",
+    // A host without systemd still works.
+    "(",
     ...watchUnitLines("quorum-renew", "Renews the certificates of the control plane", script),
+    `) || echo "warning: ${host.name} does not renew its certificates; have 'sh ${script} watch' run from boot on" >&2`,
   ];
 }
 
