@@ -8,6 +8,7 @@ import { Namespaces } from "./namespaces.ts";
 import { PriorityClasses } from "./priority-classes.ts";
 import { type PullCredentials, PullSecret } from "./pull-secrets.ts";
 import { Quotas } from "./quotas.ts";
+import type { Offer } from "../../src/plan/platform/index.ts";
 
 export interface SecurityBaselineArgs {
   /** The stack's name, which is part of the names of cluster-wide objects. */
@@ -26,6 +27,8 @@ export interface SecurityBaselineArgs {
   readonly admission: Omit<AdmissionPoliciesArgs, "stack" | "owner"> | undefined;
   /** Whether the PriorityClasses include `quorum-low`, for pods that yield to all others. @default false */
   readonly hasLowPriority?: boolean;
+  /** What the stack runs for other stacks of its cluster. @default nothing */
+  readonly offer?: Offer | undefined;
   /** Public key that first-party images must be signed with; undefined: no signatures are required. */
   readonly signatures?: Omit<ImageSignaturesArgs, "stack"> | undefined;
   /** Image pull credentials. */
@@ -50,7 +53,8 @@ export class SecurityBaseline extends pulumi.ComponentResource {
       // Earlier versions had no parent for it, and replacing a namespace would delete everything in it.
       { parent: this, aliases: [{ parent: pulumi.rootStackResource }] },
     );
-    this.priorityClasses = admission && new PriorityClasses(`${name}-priority`, parent, args.hasLowPriority);
+    this.priorityClasses =
+      admission && new PriorityClasses(`${name}-priority`, parent, args.hasLowPriority, args.offer);
     const policies = admission && new AdmissionPolicies(`${name}-admission`, { stack, owner, ...admission }, parent);
     if (signatures !== undefined) new ImageSignatures(`${name}-signatures`, { stack, ...signatures }, parent);
     const clusterWide = [...(policies?.names ?? []), ...(this.priorityClasses?.names ?? [])];

@@ -11,7 +11,7 @@ import { readTextFile } from "./text-file.ts";
 
 /** The recorded properties of a cluster, and the programs in it that expose metrics. */
 export interface ClusterRecordFile extends ClusterRecord {
-  readonly format: 1 | 2 | typeof recordFormat;
+  readonly format: 1 | 2 | 3 | 4;
   /** UID of the namespace kube-system. */
   readonly id?: string | undefined;
   readonly scrape: readonly OwnTarget[];
@@ -19,7 +19,7 @@ export interface ClusterRecordFile extends ClusterRecord {
   readonly monitoring?: ExistingMonitoring | undefined;
 }
 
-/** Format of the files that are written. Format 1 has no `id`, and 2 no `apiVersions` and `nodePlatforms`. */
+/** Format of the files that are written, or 4 for one with `offer`. Format 1 has no `id`, and 2 no `apiVersions` and `nodePlatforms`. */
 export const recordFormat = 3;
 
 let last: { readonly text: string; readonly record: ClusterRecordFile } | undefined;

@@ -4,6 +4,7 @@ import { dnsPods } from "./cluster-network.ts";
 import { existingMonitoring } from "./existing-monitoring.ts";
 import { address, choice, dnsName, flag, integer, label, list, mapping, text } from "./shapes.ts";
 import { scrape } from "./prometheus.ts";
+import { offerSchema } from "./offer.ts";
 
 const className = text("the name of a class", "standard", dnsName, 253);
 const classes = mapping({
@@ -25,8 +26,8 @@ const istiod = mapping({
 
 /** The content of `cluster.<stack>.yaml`: the properties of an existing cluster that a stack's plan depends on. */
 export const clusterRecordSchema = mapping({
-  format: z.literal([1, 2, 3], {
-    error: "1, 2 or 3; use a newer release of quorum, or write the file again with npx quorum inspect",
+  format: z.literal([1, 2, 3, 4], {
+    error: "1, 2, 3 or 4; use a newer release of quorum, or write the file again with npx quorum inspect",
   }),
   id: text("the UID of the namespace kube-system", "5f0c7a52-3c1e-4b9d-9a41-6d2e8f1b7c30", /^\S+$/)
     .optional()
@@ -82,5 +83,6 @@ export const clusterRecordSchema = mapping({
     .optional()
     .describe("Control planes of an Istio that the stack did not install."),
   monitoring: existingMonitoring.optional().describe("Prometheus and Grafana that the cluster already has."),
+  offer: offerSchema.optional().describe("What the stack that owns the cluster runs for others. Since format 4."),
   scrape: list(scrape, "what is scraped").default([]).describe("Programs in the cluster that expose metrics."),
 });

@@ -34,6 +34,7 @@ export {
   lowPriorityClass,
   partPriorityClass,
   type Priority,
+  preemptibleClass,
   priorityClasses,
   priorityClassName,
   priorityClassOf,

@@ -42,6 +42,14 @@ export const lowPriorityClass: PriorityClassPlan = {
   description: "Dashboards, logs and traces: other pods can preempt them.",
 };
 
+/** The class of tenants that are not production. An autoscaler adds no node for a pod below -10. */
+export const preemptibleClass: PriorityClassPlan = {
+  name: "quorum-preemptible",
+  value: -5,
+  preemptionPolicy: "Never",
+  description: "Staging and previews: they yield to production.",
+};
+
 /** PriorityClasses of a stack with its own cluster. None is the cluster's default, so other pods are not affected. */
 export const priorityClasses: readonly PriorityClassPlan[] = [
   {

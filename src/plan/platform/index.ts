@@ -4,6 +4,7 @@ export { type DatabaseDump, databaseVolume } from "./database-dumps.ts";
 export * from "./generated-secrets.ts";
 export * from "./harbor.ts";
 export * from "./load-balancer.ts";
+export * from "./offer.ts";
 export { namespaceProblems, platformProblems } from "./platform-checks.ts";
 export * from "./policy-enforcer.ts";
 export { dockerConfig, pullSecretName } from "./pull-secrets.ts";

@@ -4,6 +4,7 @@ import { type EtcdJobControlPlane, etcdJobsOf } from "../control-plane/etcd-jobs
 import { mapOf } from "../util/index.ts";
 import { namespacesWithVolumes, type WorkloadSources } from "../workloads/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
+import { offerOf, type TenantInputs, tenantLabel } from "../platform/index.ts";
 
 /** The namespaces whose pods need more than `restricted` allows, and why. All others are `restricted`. */
 export const lessRestricted = {
@@ -30,7 +31,10 @@ export const signaturesLabel = "policy.sigstore.dev/include";
 
 /** Settings of a configuration for its namespaces. */
 export interface NamespaceInputs
-  extends WorkloadSources, Slice<StackKeys, "images.digests" | "storage.retain" | "monitoring.prometheus.enabled"> {
+  extends
+    WorkloadSources,
+    TenantInputs,
+    Slice<StackKeys, "images.digests" | "storage.retain" | "monitoring.prometheus.enabled"> {
   readonly security: NonNullable<WorkloadSources["security"]> & { readonly signatures?: unknown };
   readonly mesh?: MeshMode | undefined;
   readonly controlPlane?: EtcdJobControlPlane | undefined;
@@ -89,6 +93,7 @@ export function planNamespaces(inputs: NamespaceInputs, namespaceRoles: readonly
       ),
       ...(place === "apps" ? injectionLabels(inputs.mesh) : {}),
       ...(isAppNamespaceRole(place) && images.digests === "required" ? { [digestsLabel]: "required" } : {}),
+      ...(offerOf(inputs) && { [tenantLabel]: "true" }),
       ...(security.signatures === undefined ? {} : { [signaturesLabel]: "true" }),
     },
     retain: withVolumes.has(namespaces[place]) || (storage.retain && hasPlatformVolumes[place] === true),

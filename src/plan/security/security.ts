@@ -28,7 +28,10 @@ export interface AdmissionSettings {
 
 /** Settings of a configuration for its security. */
 export interface SecuritySettings
-  extends AdmissionSettings, QuotaInputs, Omit<NamespaceInputs, "services" | "monitoring" | "mesh" | "images"> {
+  extends
+    AdmissionSettings,
+    QuotaInputs,
+    Omit<NamespaceInputs, "platform" | "services" | "monitoring" | "mesh" | "images"> {
   readonly images: AdmissionSettings["images"] & { readonly registry: string };
   readonly mesh?: (AdmissionSettings["mesh"] & QuotaInputs["mesh"]) | undefined;
   readonly ingress: NonNullable<NamespaceInputs["ingress"]>;

@@ -39,6 +39,7 @@ import {
   readItems,
 } from "./scrape-targets.ts";
 import { isForbidden } from "../../system/kubectl-errors.ts";
+import { readOffer } from "./read-offer.ts";
 
 /** A property of the cluster that could not be read. */
 export interface UnreadFact {
@@ -168,6 +169,10 @@ export async function readCluster(
       const webhooks = configurations.flatMap((configuration) => configuration.webhooks ?? []);
       return findIstio(read, webhooks);
     },
+    offer: async () => {
+      const found = await readOffer(read);
+      return found?.stack === stack && (found.owner ?? owner) === (owner ?? found.owner) ? undefined : found;
+    },
     scrape: async () => findTargets(read, await programs(), monitored, warn),
     monitoring: async () => findMonitoring(read, await lists.groups(), monitored.own, warn),
   };
@@ -180,7 +185,14 @@ export async function readCluster(
   });
   const facts = Object.fromEntries(await Promise.all(found)) as Partial<ClusterRecordFile>;
   const { dns = { pods: [], addresses: [], onNode: false }, apiPorts = [], apis = [], scrape = [] } = facts;
-  const record: ClusterRecordFile = { format: recordFormat, ...facts, dns, apiPorts, apis, scrape };
+  const record: ClusterRecordFile = {
+    format: facts.offer === undefined ? recordFormat : 4,
+    ...facts,
+    dns,
+    apiPorts,
+    apis,
+    scrape,
+  };
   return { record, unread };
 }
 

@@ -1,0 +1,6 @@
+import type { Offer } from "../../plan/platform/index.ts";
+
+/** The sections with which a new stack uses what the cluster's owner runs. */
+export function tenantSections(_offer: Offer): Record<string, unknown> {
+  return { platform: "shared" };
+}

@@ -1,0 +1,69 @@
+import type { offerSchema } from "../../config/schema/offer.ts";
+import type { Slice, StackKeys, ValueOf } from "../../config/schema/slice.ts";
+import { usesClusterRegistry } from "../images/index.ts";
+import { valueAt } from "../util/index.ts";
+
+/** What the stack that owns a cluster runs for its tenants. */
+export type Offer = ValueOf<typeof offerSchema>;
+
+/** The owner's PriorityClass for tenants has the offer in this annotation, where no one with only a namespace can forge it. */
+export const offerAnnotation = "quorum.dev/offer";
+/** Label of each namespace of a tenant. */
+export const tenantLabel = "quorum.dev/tenant";
+
+export interface OwnerInputs {
+  readonly platform?: "owned" | "shared" | undefined;
+  readonly edition?: number | undefined;
+  readonly controlPlane?: { readonly mode: string; readonly local?: boolean | undefined } | undefined;
+}
+
+export interface TenantInputs {
+  readonly platform?: "owned" | "shared" | undefined;
+  readonly cluster?: { readonly offer?: Offer | undefined } | undefined;
+}
+
+/** Whether a stack is the owner of a cluster that can have tenants. */
+export const offersPlatform = ({ platform, edition = 1, controlPlane }: OwnerInputs): boolean =>
+  platform === "owned" && edition >= 4 && controlPlane?.local !== true;
+
+/** The recorded offer of the cluster's owner; undefined unless the stack is a tenant. */
+export const offerOf = ({ platform, cluster }: TenantInputs): Offer | undefined =>
+  platform === "shared" ? cluster?.offer : undefined;
+
+interface OfferInputs extends Slice<StackKeys, "namespaces.*" | "ingress" | "images.registry"> {
+  readonly owner: string | undefined;
+  readonly services: Readonly<Record<string, { readonly ingress?: unknown }>>;
+}
+
+/** The offer of a stack; undefined if it can have no tenants. */
+export function planOffer(config: OfferInputs & OwnerInputs, stack: string): Offer | undefined {
+  if (!offersPlatform(config)) return undefined;
+  const { owner, ingress, namespaces, images } = config;
+  return {
+    stack,
+    owner,
+    ...(ingress.controller === "traefik" && {
+      ingress: {
+        namespace: namespaces.ingress,
+        className: ingress.className ?? "traefik",
+        issuer: ingress.acme?.issuer,
+      },
+    }),
+    ...(usesClusterRegistry(images) && { registry: { namespace: namespaces.registry } }),
+  };
+}
+
+/** The keys of the offer on which a tenant relies. */
+export function usedParts(config: OfferInputs & TenantInputs): string[] {
+  const offer = offerOf(config);
+  const routes = Object.values(config.services).flatMap(({ ingress }) => ingress ?? []);
+  const uses = {
+    ingress: routes.length > 0,
+    "ingress.className": routes.length > 0,
+    "ingress.issuer": routes.some((route) => valueAt(route, ["tls", "issuer"]) === offer?.ingress?.issuer),
+    registry: usesClusterRegistry(config.images),
+  };
+  return Object.entries(uses).flatMap(([key, isUsed]) =>
+    isUsed && valueAt(offer, key.split(".")) !== undefined ? key : [],
+  );
+}
