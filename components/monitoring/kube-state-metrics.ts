@@ -13,6 +13,8 @@ export interface KubeStateMetricsArgs {
   readonly namespace: pulumi.Input<string>;
   /** Namespaces whose objects it reads, under arbitrary keys; it then needs no cluster-wide permissions. @default the whole cluster */
   readonly namespaces?: Readonly<Record<string, pulumi.Input<string>>> | undefined;
+  /** Labels of namespaces that `kube_namespace_labels` reports. @default none */
+  readonly namespaceLabels?: readonly string[] | undefined;
   /** Official image of kube-state-metrics (registry.k8s.io/kube-state-metrics/kube-state-metrics), or a copy of it. */
   readonly image: pulumi.Input<string>;
   /** PriorityClass of its pod, which must exist. @default the cluster's default one */
@@ -113,6 +115,7 @@ function podOf(args: KubeStateMetricsArgs, web: pulumi.Output<string> | undefine
         `--telemetry-port=${ports.kubeStateMetricsOwn}`,
         ...watchFlags(args),
         ...serviceFlags,
+        ...(args.namespaceLabels ? [`--metric-labels-allowlist=namespaces=[${args.namespaceLabels.join(",")}]`] : []),
         "--auto-gomemlimit",
         ...(args.tls ? [`--tls-config=${webConfigDirectory}/${webConfigFile}`] : []),
       ],

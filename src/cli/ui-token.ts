@@ -49,12 +49,15 @@ export async function grafanaPassword(
   kubectl: KubectlCaller,
   { monitoring, namespaces }: Pick<Config, "monitoring" | "namespaces">,
 ): Promise<string> {
-  if (!monitoring.grafana.enabled)
+  const { grafana, ofOwner } = monitoring;
+  const isOffered = !grafana.enabled && ofOwner?.pages.some(({ name }) => name === "grafana") === true;
+  const namespace = isOffered ? ofOwner.namespace : namespaces.monitoring;
+  if (!grafana.enabled && !isOffered)
     throw new Error("this stack has no Grafana; set quorum:monitoring.grafana.enabled to true and run up");
   const { name, key } = grafanaAdminSecret;
-  const secret = await getOne<{ data?: Record<string, string> }>(kubectl, "secret", namespaces.monitoring, name);
+  const secret = await getOne<{ data?: Record<string, string> }>(kubectl, "secret", namespace, name);
   const password = secret?.data?.[key];
   if (password === undefined)
-    throw new Error(`Secret ${namespaces.monitoring}/${name} does not exist yet; create it with npx quorum up`);
+    throw new Error(`Secret ${namespace}/${name} does not exist yet; create it with npx quorum up`);
   return Buffer.from(password, "base64").toString();
 }

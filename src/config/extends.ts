@@ -117,7 +117,9 @@ export const mergeLayers = (layers: readonly unknown[]): Sections =>
 /** JSON Merge Patch (RFC 7396): mappings are merged by key, null removes one, and anything else replaces. */
 function mergePatch(target: unknown, patch: unknown, path: readonly string[]): unknown {
   if (!isMapping(patch) || isSecure(patch)) return patch;
-  const merged = new Map(isMapping(target) && !isSecure(target) ? Object.entries(target) : []);
+  // A tenant must get neither the owner's components, nor its receivers and its dead man's switch.
+  const inherits = path.join() !== `${sectionPrefix}:monitoring` || patch["fromOwner"] !== true;
+  const merged = new Map(inherits && isMapping(target) && !isSecure(target) ? Object.entries(target) : []);
   for (const [key, value] of Object.entries(patch)) {
     const at = [...path, key];
     // The Pulumi CLI reads a whole section's null as an empty string, and writes it back so.

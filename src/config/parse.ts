@@ -4,7 +4,14 @@ import { type ImageCatalog, imageName } from "../plan/images/index.ts";
 import { kialiSecret, plainClientWarnings } from "../plan/mesh/index.ts";
 import { withKnownPorts, withVersionServices } from "../plan/mesh/routes/index.ts";
 import { planExporters } from "../plan/exporters/index.ts";
-import { allExporterImages, type Exporters, isMeshed, presentParts, receivesOtlp } from "../plan/catalog/index.ts";
+import {
+  allExporterImages,
+  type Exporters,
+  isMeshed,
+  presentParts,
+  receivesOtlp,
+  type SharedMonitoring,
+} from "../plan/catalog/index.ts";
 import { type DetectedCluster, scrapeJobs, withDetected } from "../plan/monitoring/scrape/index.ts";
 import { monitoringSecrets, withPageImage } from "../plan/monitoring/index.ts";
 import { withSizes } from "../plan/monitoring/sizing/index.ts";
@@ -51,6 +58,7 @@ import { givenKeys, namesIn, type Raw } from "./values.ts";
 import { ignoredBackups, rawConfigWarnings } from "./warnings.ts";
 import { withClusterRegistry } from "./cluster-registry.ts";
 import { type MeasuredRequests, measuredRequests } from "../plan/capacity/index.ts";
+import { withOwnerDefaults, withSharedMonitoring } from "./shared-monitoring.ts";
 
 export { imageCatalog } from "./catalog.ts";
 
@@ -58,6 +66,7 @@ export { imageCatalog } from "./catalog.ts";
 export interface Config extends Omit<Sections, "requestedParts" | "scrapeJobs"> {
   readonly owner: string | undefined;
   readonly edition: number;
+  readonly monitoring: Sections["monitoring"] & Readonly<SharedMonitoring>;
   readonly measuredRequests?: MeasuredRequests;
   /** Whether the stack is deleted as a whole, such as that of a pull request. @default false */
   readonly ephemeral?: boolean;
@@ -148,16 +157,18 @@ export function parseConfig(given: Raw, options: ParseOptions = {}): Config {
   const detected = facts && withDetected(valid, facts, { given: written, jobs });
   const known =
     detected === undefined ? valid : { ...valid, ...detected, monitoring: sized({ ...valid, ...detected }) };
-  return {
+  return withSharedMonitoring({
     ...withDefaults(known, { owner, policy, catalog, edition }),
     edition,
-    ...("requestsMeasuredUse" in known.controlPlane && { measuredRequests: measuredRequests(known, raw) }),
+    ...(("requestsMeasuredUse" in known.controlPlane || monitoring.fromOwner === true) && {
+      measuredRequests: measuredRequests(known, raw),
+    }),
     ...(raw["ephemeral"] === true && { ephemeral: true }),
     withoutBackup: withoutBackup(raw),
     warnings: [...warnings, ...rawConfigWarnings(raw), ...databaseWarnings(known), ...plainClientWarnings(known)],
     dataWarnings: [...ignoredBackups(raw), ...databaseWarnings(known)],
     plainSecrets: plainSecrets({ raw, secretSections, encrypted: options.encrypted }),
-  };
+  });
 }
 
 function withEditionDefaults(own: OwnKeys): OwnKeys {
@@ -241,7 +252,11 @@ function readSections({ raw, ...own }: OwnKeys, stored: StoredConfig, cluster: C
     },
     loadBalancer: section("loadBalancer"),
     registry: section("registry"),
-    requestedParts: section("monitoring", {}),
+    requestedParts: read(
+      "monitoring",
+      sections.monitoring,
+      withOwnerDefaults(raw["monitoring"] ?? {}, cluster?.offer?.monitoring, Boolean(raw["ephemeral"])),
+    ) as Sections["requestedParts"],
     mesh: section("mesh", {}),
     ui: section("ui", {}),
     controlPlane:
@@ -310,7 +325,10 @@ function withDefaults(
       monitoring: {
         ...admitted.monitoring,
         prometheus: { ...prometheus, otlpReceiver: receivesOtlp(admitted.monitoring, local) },
-        existing: prometheus.enabled ? undefined : { ...all.cluster?.monitoring, ...admitted.monitoring.existing },
+        existing:
+          prometheus.enabled || all.monitoring.fromOwner === true
+            ? undefined
+            : { ...all.cluster?.monitoring, ...admitted.monitoring.existing },
       },
       owner,
       policy,

@@ -15,6 +15,7 @@ import type { MeasuredRequests } from "../plan/capacity/index.ts";
 import { kubernetesTypes, merge } from "../plan/objects/index.ts";
 import { valueAt } from "../plan/util/index.ts";
 import { later } from "./patches.ts";
+import { BlackboxExporter, DatabaseExporter } from "../../components/monitoring/exporters.ts";
 
 const components = {
   prometheus: Prometheus,
@@ -28,21 +29,26 @@ const components = {
   nodeExporter: NodeExporter,
   metricsServer: MetricsServer,
   localPath: LocalPath,
+  blackboxExporter: BlackboxExporter,
+  databaseExporter: DatabaseExporter,
 } satisfies Record<keyof MeasuredRequests, unknown>;
 
-/** Lowers the requests of these components' main containers, which have the name of their workload. Their limits stay. */
+/** Lowers the requests of these components' main containers. Their limits stay. */
 export function useMeasuredRequests(measured: MeasuredRequests): pulumi.ResourceTransformation {
   const names = Object.keys(components) as (keyof MeasuredRequests)[];
   return ({ type, props, opts }) => {
     const [, kind] = /^kubernetes:apps\/v1:(\w+)$/.exec(type) ?? [];
     const part = names.find((name) => opts.parent instanceof components[name]);
-    if (kind === undefined || part === undefined) return undefined;
+    if (kind === undefined || part === undefined || measured[part] === undefined) return undefined;
     const { cpuMillis, memoryMiB } = measured[part];
     const requests = {
       ...(cpuMillis !== undefined && { cpu: cpuQuantity(cpuMillis) }),
       ...(memoryMiB !== undefined && { memory: binaryQuantity(memoryMiB) }),
     };
-    const containers = [{ name: valueAt(props, ["metadata", "name"]), resources: { requests } }];
+    const isExporter = part === "blackboxExporter" || part === "databaseExporter";
+    const containers = [
+      { name: isExporter ? "exporter" : valueAt(props, ["metadata", "name"]), resources: { requests } },
+    ];
     const patch = { spec: { template: { spec: { containers } } } };
     return { props: merge(props, patch, kubernetesTypes.kinds[`apps/v1/${kind}`], later) as pulumi.Inputs, opts };
   };

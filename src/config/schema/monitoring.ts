@@ -222,6 +222,11 @@ const signIn = mapping({
 });
 
 export const monitoringSchema = mapping({
+  fromOwner: flag()
+    .optional()
+    .describe(
+      "Whether a stack with platform shared uses the metrics, logs and dashboards of the cluster's owner. A file that sets it inherits nothing of this section. Default: false.",
+    ),
   prometheus: prometheusSchema.prefault({}).describe("Metrics and alerting rules."),
   alertmanager: alertmanagerSchema.prefault({}).describe("Alert notifications."),
   grafana: grafana.prefault({}).describe("Dashboards, logs and traces in Grafana."),

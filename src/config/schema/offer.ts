@@ -1,6 +1,28 @@
-import { dnsName, label, mapping, text } from "./shapes.ts";
+import { choice, dnsName, flag, label, list, mapping, text } from "./shapes.ts";
+import { sharedPages } from "../../plan/catalog/index.ts";
 
 const namespace = (example: string) => label("a namespace", example).describe("Its namespace.");
+
+export const offeredMonitoring = mapping({
+  namespace: namespace("monitoring"),
+  metrics: flag().optional().describe("Whether its Prometheus has the metrics of all pods and objects."),
+  logs: mapping({ store: choice(["victoriaLogs", "loki"]).describe("The component that stores them.") })
+    .optional()
+    .describe("The logs of all pods."),
+  issuer: text("the name of a ClusterIssuer", "cluster-ca", dnsName, 253)
+    .optional()
+    .describe("The ClusterIssuer for TLS between its components."),
+  pages: list(
+    mapping({
+      name: choice(sharedPages).describe("The component."),
+      url: text("a URL", "https://grafana.example.com", /^https?:\/\/\S+$/, 2048)
+        .optional()
+        .describe("Its public URL."),
+      tls: flag().optional().describe("Whether its own port has TLS."),
+    }),
+    "pages",
+  ).describe("Its UIs."),
+});
 
 /** What the stack that owns a cluster runs for the other stacks there, its tenants. */
 export const offerSchema = mapping({
@@ -13,6 +35,7 @@ export const offerSchema = mapping({
   })
     .optional()
     .describe("Its Traefik."),
+  monitoring: offeredMonitoring.optional().describe("Its metrics, logs and dashboards."),
   registry: mapping({ namespace: namespace("registry") })
     .optional()
     .describe("Its registry for built images."),

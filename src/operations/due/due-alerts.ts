@@ -2,8 +2,9 @@ import { list } from "../../plan/util/index.ts";
 import { type PrometheusEndpoint, readPrometheus } from "../../program/cluster/prometheus-query.ts";
 import { Interrupted } from "../../system/errors.ts";
 import type { KubectlClient } from "../../system/kubectl.ts";
+import { tenantSeriesLabel } from "../../plan/catalog/index.ts";
 
-const firing = 'count by (alertname) (ALERTS{alertstate="firing", severity="critical"})';
+const firing = `count by (alertname) (ALERTS{alertstate="firing", severity="critical", ${tenantSeriesLabel}=""})`;
 const namedAlerts = 5;
 
 /**

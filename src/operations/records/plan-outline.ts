@@ -25,7 +25,19 @@ export function planOutline(config: Config): Outline {
     forwardTargets: forwardTargets(config),
     ...(prometheus.enabled && { prometheus: partEndpoint("prometheus", config) }),
     ...(store !== undefined && { logStore: { store, ...partEndpoint(store, config) } }),
+    ...ownerLogStore(config),
   };
+}
+
+/** Only the owner's store has the lines of a tenant's pods. */
+function ownerLogStore({ namespaces, monitoring }: Config): Pick<Outline, "logStore"> {
+  if (monitoring.ofOwner?.logs === undefined) return {};
+  const { namespace, issuer, logs } = monitoring.ofOwner;
+  const owner = {
+    namespaces: { ...namespaces, monitoring: namespace },
+    monitoring: { ...monitoring, tls: issuer === undefined ? undefined : { issuer } },
+  };
+  return { logStore: { ...logs, ...partEndpoint(logs.store, owner) } };
 }
 
 /** The namespaces that no other stack may have. */

@@ -11,7 +11,7 @@ import { portsOf } from "../../plan/services/index.ts";
  * @param text undefined removes it
  */
 export async function publishRelease(kubectl: Kubectl, config: Config, text: string | undefined): Promise<void> {
-  if (!config.monitoring.kubeStateMetrics.enabled) return;
+  if (!config.monitoring.kubeStateMetrics.enabled && config.monitoring.ofOwner?.metrics !== true) return;
   const time = text === undefined ? null : String(Math.round(Date.now() / 1000));
   const patch = JSON.stringify({
     metadata: { annotations: { [releaseAnnotation]: text ?? null, [releasedAtAnnotation]: time } },

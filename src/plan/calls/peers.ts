@@ -55,6 +55,8 @@ export type Endpoint =
   | { readonly kind: "subnet"; readonly subnet: string }
   /** Pods in a namespace outside the stack. */
   | ({ readonly kind: "elsewhere" } & Omit<RemotePeer, "port">)
+  /** Pods in every namespace with these labels. */
+  | { readonly kind: "labelled"; readonly namespaceLabels: Labels; readonly labels?: Labels }
   /** The cluster's DNS: the default DNS pods, and any other DNS servers. */
   | ({ readonly kind: "dns" } & DnsEndpoint)
   /** The hosts themselves; without addresses if they are unknown. */

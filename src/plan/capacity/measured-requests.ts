@@ -20,10 +20,22 @@ const ofMonitoring = {
 /** The same for each of the two pods of local volumes. */
 const localPath: Requests = { cpuMillis: 5, memoryMiB: 24 };
 
+/** The same for a tenant, whose Prometheus has only the series of its own namespaces, up to this estimate of them. */
+const ofTenant = {
+  series: 10_000,
+  prometheus: { cpuMillis: 10, memoryMiB: 56 },
+  alertmanager: { cpuMillis: 2, memoryMiB: 16 },
+  blackboxExporter: { cpuMillis: 2, memoryMiB: 12 },
+  databaseExporter: { cpuMillis: 2, memoryMiB: 8 },
+} as const;
+
 type MeasuredPart = keyof typeof ofMonitoring;
 
 /** The requests that replace those of a component's pods. */
-export type MeasuredRequests = Readonly<Record<MeasuredPart | "localPath", Partial<Requests>>>;
+export type MeasuredRequests = Readonly<
+  Record<MeasuredPart | "localPath", Partial<Requests>> &
+    Partial<Record<"blackboxExporter" | "databaseExporter", Requests>>
+>;
 
 /**
  * The measured requests that apply to a stack. A size that its file sets, or that has grown with the cluster, is requested in full.
@@ -35,9 +47,15 @@ export function measuredRequests(
   written: unknown,
 ): MeasuredRequests {
   const { memoryMiB, cpuMillis } = ofMonitoring.prometheus;
+  const { series, prometheus, alertmanager, ...exporters } = ofTenant;
+  const [size, isTenant] = [sizing(stack), stack.monitoring.fromOwner === true];
   const measured = {
     ...ofMonitoring,
-    prometheus: { cpuMillis, memoryMiB: doubled(memoryMiB, sizing(stack).memoryMiB) },
+    prometheus: { cpuMillis, memoryMiB: doubled(memoryMiB, size.memoryMiB) },
+    ...(isTenant && {
+      alertmanager,
+      prometheus: { ...prometheus, memoryMiB: prometheus.memoryMiB * doubled(1, size.series / series) },
+    }),
   };
   const entries = (Object.keys(measured) as MeasuredPart[]).map((name) => {
     const given = mapOf(valueAt(written, keyOf(name).replace("quorum:", "").split(".")));
@@ -47,5 +65,5 @@ export function measuredRequests(
       .map((resource) => [resource, Math.min(measured[name][resource], sizes[resource])] as const);
     return [name, Object.fromEntries(requests)] as const;
   });
-  return { ...Object.fromEntries(entries), localPath } as MeasuredRequests;
+  return { ...Object.fromEntries(entries), localPath, ...(isTenant && exporters) } as MeasuredRequests;
 }

@@ -62,3 +62,4 @@ export {
   webConfigDirectory,
 } from "./tls.ts";
 export { constantRule, constantRuleFile } from "./constant-rules.ts";
+export * from "./shared-monitoring.ts";

@@ -18,6 +18,7 @@ import type { Certified } from "./challenge-connections.ts";
 import {
   coreDnsMetricsPort,
   exposedParts,
+  federatedLabel,
   keyOf,
   nodePorts,
   type PartName,
@@ -32,6 +33,7 @@ import {
   rows,
   scrapedParts,
   settingsOf,
+  type SharedMonitoring,
   signInProxy,
 } from "../catalog/index.ts";
 import {
@@ -48,6 +50,7 @@ interface Reached extends Present, Certified {
 
 /** Settings of the monitoring that determine network access in it. */
 export type MonitoringConnections = PartSettings<Present, PartWith<"pods">> &
+  SharedMonitoring &
   Readonly<Record<ReachedPart, Reached>> & {
     /** The cluster's existing monitoring, which scrapes the stack. */
     readonly existing?: ExistingMonitoring | undefined;
@@ -167,9 +170,22 @@ function scrapes(
   return [
     ...cluster,
     ...scraped,
+    ...federation(monitoring),
     ...ownTargetConnections(own, scrape, `${reason}.scrape`),
     ...remoteWriteConnections(own, remoteWrite, `${reason}.remoteWrite`),
   ];
+}
+
+/** The Prometheus of an owner and those of its tenants scrape each other. */
+function federation({ forTenants, ofOwner }: SharedMonitoring): Connection[] {
+  if ((forTenants ?? ofOwner)?.metrics !== true) return [];
+  const { pods, port } = parts.prometheus;
+  const labels = { app: pods.app };
+  const other: Endpoint = ofOwner
+    ? { kind: "elsewhere", namespace: ofOwner.namespace, labels }
+    : { kind: "labelled", namespaceLabels: { [federatedLabel]: "true" }, labels };
+  const reason = ofOwner ? `${key}.fromOwner` : keyOf("prometheus");
+  return [tcp(pods, other, port, reason), tcp(other, pods, port, reason)];
 }
 
 function scrapesOfGateway(monitoring: MonitoringConnections): Connection[] {

@@ -179,6 +179,13 @@ function peersOf(
           ...(endpoint.labels && { podSelector: { matchLabels: endpoint.labels } }),
         },
       ];
+    case "labelled":
+      return [
+        {
+          namespaceSelector: { matchLabels: endpoint.namespaceLabels },
+          ...(endpoint.labels && { podSelector: { matchLabels: endpoint.labels } }),
+        },
+      ];
     case "dns":
       if (endpoint.anywhere === true) return undefined;
       return [

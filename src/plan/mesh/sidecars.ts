@@ -131,6 +131,7 @@ function hostsOf(connection: Connection, inputs: SidecarInputs): string[] {
       return [fullName(apiServer)];
     case "dns":
     case "everyone":
+    case "labelled":
     case "outside":
     case "controller":
     case "nodes":

@@ -2,6 +2,7 @@ import type { offerSchema } from "../../config/schema/offer.ts";
 import type { Slice, StackKeys, ValueOf } from "../../config/schema/slice.ts";
 import { usesClusterRegistry } from "../images/index.ts";
 import { valueAt } from "../util/index.ts";
+import type { Present, SharedMonitoring } from "../catalog/index.ts";
 
 /** What the stack that owns a cluster runs for its tenants. */
 export type Offer = ValueOf<typeof offerSchema>;
@@ -32,6 +33,7 @@ export const offerOf = ({ platform, cluster }: TenantInputs): Offer | undefined 
 
 interface OfferInputs extends Slice<StackKeys, "namespaces.*" | "ingress" | "images.registry"> {
   readonly owner: string | undefined;
+  readonly monitoring?: (SharedMonitoring & { readonly prometheus: Present }) | undefined;
   readonly services: Readonly<Record<string, { readonly ingress?: unknown }>>;
 }
 
@@ -49,6 +51,7 @@ export function planOffer(config: OfferInputs & OwnerInputs, stack: string): Off
         issuer: ingress.acme?.issuer,
       },
     }),
+    ...(config.monitoring?.forTenants && { monitoring: config.monitoring.forTenants }),
     ...(usesClusterRegistry(images) && { registry: { namespace: namespaces.registry } }),
   };
 }
@@ -57,11 +60,15 @@ export function planOffer(config: OfferInputs & OwnerInputs, stack: string): Off
 export function usedParts(config: OfferInputs & TenantInputs): string[] {
   const offer = offerOf(config);
   const routes = Object.values(config.services).flatMap(({ ingress }) => ingress ?? []);
+  const isMonitored = config.monitoring?.ofOwner !== undefined && config.monitoring.prometheus.enabled;
   const uses = {
     ingress: routes.length > 0,
     "ingress.className": routes.length > 0,
     "ingress.issuer": routes.some((route) => valueAt(route, ["tls", "issuer"]) === offer?.ingress?.issuer),
     registry: usesClusterRegistry(config.images),
+    monitoring: isMonitored,
+    "monitoring.metrics": isMonitored,
+    "monitoring.logs": isMonitored,
   };
   return Object.entries(uses).flatMap(([key, isUsed]) =>
     isUsed && valueAt(offer, key.split(".")) !== undefined ? key : [],

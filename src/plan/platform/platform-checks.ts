@@ -14,7 +14,7 @@ export interface PlatformInputs extends Slice<
   };
   readonly monitoring: Slice<
     StackKeys["monitoring"],
-    "metricsServer.enabled?" | "nodeExporter.enabled?" | "collector.agent.enabled?"
+    "fromOwner?" | "metricsServer.enabled?" | "nodeExporter.enabled?" | "collector.agent.enabled?"
   >;
   readonly controlPlane: { readonly mode: "existing" | "kubeadm" };
   readonly mesh?: { readonly mode: string } | undefined;
@@ -32,7 +32,14 @@ const reservedNamespaces = [
 
 /** All settings that are not available on a cluster that another stack owns. */
 export function platformProblems(inputs: PlatformInputs): Problem[] {
-  if (inputs.platform === "owned") return [];
+  if (inputs.platform === "owned") {
+    const details = {
+      value: "true",
+      rule: "this stack owns its cluster",
+      fix: "remove it, or set quorum:platform to shared",
+    };
+    return inputs.monitoring.fromOwner === true ? [problemAt("quorum:monitoring.fromOwner", details)] : [];
+  }
   const { controlPlane, ingress, monitoring, security, storage } = inputs;
   const owner = "on a shared platform (quorum:platform)";
   const problems: Problem[] = [];

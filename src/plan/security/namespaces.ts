@@ -1,5 +1,5 @@
 import { isAppNamespaceRole, type NamespaceRole, type PodSecurityLevel } from "../calls/index.ts";
-import { bindsHostPorts, type HostIngress, injectionLabels, type MeshMode } from "../catalog/index.ts";
+import { bindsHostPorts, federatedLabel, type HostIngress, injectionLabels, type MeshMode } from "../catalog/index.ts";
 import { type EtcdJobControlPlane, etcdJobsOf } from "../control-plane/etcd-jobs/index.ts";
 import { mapOf } from "../util/index.ts";
 import { namespacesWithVolumes, type WorkloadSources } from "../workloads/index.ts";
@@ -34,7 +34,7 @@ export interface NamespaceInputs
   extends
     WorkloadSources,
     TenantInputs,
-    Slice<StackKeys, "images.digests" | "storage.retain" | "monitoring.prometheus.enabled"> {
+    Slice<StackKeys, "images.digests" | "storage.retain" | "monitoring.prometheus.enabled" | "monitoring.fromOwner?"> {
   readonly security: NonNullable<WorkloadSources["security"]> & { readonly signatures?: unknown };
   readonly mesh?: MeshMode | undefined;
   readonly controlPlane?: EtcdJobControlPlane | undefined;
@@ -82,6 +82,7 @@ export function planNamespaces(inputs: NamespaceInputs, namespaceRoles: readonly
     monitoring: monitoring.prometheus.enabled || Object.values(monitoring).some(hasVolume),
     agents: etcdJobsOf(inputs.controlPlane ?? { mode: "existing" }).backup?.store.claim !== undefined,
   };
+  const isFederated = monitoring.fromOwner === true && monitoring.prometheus.enabled;
   // Even `baseline` forbids host ports.
   const hasHostPorts = (namespaceRole: NamespaceRole) => namespaceRole === "ingress" && bindsHostPorts(inputs.ingress);
   return namespaceRoles.map((place) => ({
@@ -93,6 +94,7 @@ export function planNamespaces(inputs: NamespaceInputs, namespaceRoles: readonly
       ),
       ...(place === "apps" ? injectionLabels(inputs.mesh) : {}),
       ...(isAppNamespaceRole(place) && images.digests === "required" ? { [digestsLabel]: "required" } : {}),
+      ...(place === "monitoring" && isFederated && { [federatedLabel]: "true" }),
       ...(offerOf(inputs) && { [tenantLabel]: "true" }),
       ...(security.signatures === undefined ? {} : { [signaturesLabel]: "true" }),
     },

@@ -1,5 +1,13 @@
 import { type NamespaceRole, namespaceRoleOf, type SecuredPods } from "../calls/index.ts";
-import { exposedParts, isServer, parts, platformParts, serves, serviceOf } from "../catalog/index.ts";
+import {
+  exposedParts,
+  isServer,
+  parts,
+  platformParts,
+  serves,
+  serviceOf,
+  type SharedMonitoring,
+} from "../catalog/index.ts";
 import { shellQuote } from "../util/index.ts";
 import { pages, pageUrls, type UrlSettings, webApp } from "./urls.ts";
 import { hasOutsideService, portsOf, type ReachedService, servicePortOf, workloadNames } from "../services/index.ts";
@@ -8,6 +16,7 @@ import type { Exposure } from "../features/index.ts";
 /** Settings that determine which services and UIs users can open, and how. */
 export interface AccessPointSettings extends UrlSettings {
   readonly services: Readonly<Record<string, UrlSettings["services"][string] & SecuredPods & ReachedService>>;
+  readonly monitoring: UrlSettings["monitoring"] & SharedMonitoring;
   readonly namespaces: Readonly<Record<NamespaceRole, string>>;
   readonly controlPlane: UrlSettings["controlPlane"] & {
     readonly context?: string;
@@ -48,7 +57,12 @@ export function accessPoints(settings: AccessPointSettings, stack: string): Acce
   const kubectl = kubectlOf(controlPlane, stack);
   // Local hosts share one address.
   const local = controlPlane.mode === "kubeadm" && controlPlane.local;
-  return [...openedServices(settings), ...openedParts(settings)].map((item) => {
+  const command = (namespace: string, service: string, port: number): string =>
+    `${kubectl} port-forward -n ${namespace} service/${service} ${forwarded(port)}`;
+  const ofOwner = ownerPages(settings).map(({ url, target: { name, namespace, service, port } }): AccessPoint => {
+    return { name, url, balanced: undefined, portForward: command(namespace, service, port) };
+  });
+  const own = [...openedServices(settings), ...openedParts(settings)].map((item): AccessPoint => {
     const { name, place, inside, outside, port, expose, ingress } = item;
     const namespace = namespaces[place];
     const isBalanced = !local && !ingress && expose !== undefined && !(expose.hostname ?? expose.address);
@@ -58,10 +72,10 @@ export function accessPoints(settings: AccessPointSettings, stack: string): Acce
       balanced: isBalanced
         ? { namespace, service: outside, urlAt: (host: string) => pageUrls(settings, host)[name] }
         : undefined,
-      portForward:
-        port === undefined ? undefined : `${kubectl} port-forward -n ${namespace} service/${inside} ${forwarded(port)}`,
+      portForward: port === undefined ? undefined : command(namespace, inside, port),
     };
   });
+  return [...own, ...ofOwner];
 }
 
 /** A port of a Service that users can forward, and the URL of its page there. */
@@ -88,7 +102,23 @@ export function forwardTargets(settings: AccessPointSettings): ForwardTarget[] {
     ...openedParts(settings).flatMap((item) =>
       targetOf(item, item.name, isSecure(item.name) ? "https" : "http", pages[item.name]),
     ),
+    ...ownerPages(settings).map(({ target }) => target),
   ];
+}
+
+/** The owner's UIs, unless the tenant has a service or a component of that name. */
+function ownerPages({
+  monitoring,
+  services,
+}: AccessPointSettings): { url: string | undefined; target: ForwardTarget }[] {
+  if (monitoring.ofOwner === undefined) return [];
+  const { namespace, pages: offered } = monitoring.ofOwner;
+  return offered
+    .filter(({ name }) => !monitoring[name].enabled && !Object.hasOwn(services, name))
+    .map(({ name, url, tls }) => {
+      const [scheme, path] = [tls === true ? "https" : "http", pages[name] ?? ""] as const;
+      return { url, target: { name, namespace, service: serviceOf(name), port: parts[name].port, scheme, path } };
+    });
 }
 
 function openedServices({ services }: AccessPointSettings): Opened[] {

@@ -37,7 +37,10 @@ export function createAlerting(context: StackContext, platform: Platform): void 
 
 /** An address that only a load balancer knows is no link, so the notification then has the command that opens the page. */
 function dashboardLinks(config: StackConfig): Pick<MessageLinks, "dashboardsPart" | "dashboardsUrl"> {
-  const enabled = (["dashboards", "grafana"] as const).filter((part) => config.monitoring[part].enabled);
+  const isOffered = (part: string) => config.monitoring.ofOwner?.pages.some(({ name }) => name === part);
+  const enabled = (["dashboards", "grafana"] as const).filter(
+    (part) => config.monitoring[part].enabled || isOffered(part),
+  );
   const urlOf = (part: string) => accessPoints(config, "").find(({ name }) => name === part)?.url;
   const dashboardsPart = enabled.find((part) => urlOf(part) !== undefined) ?? enabled[0];
   return { dashboardsPart, dashboardsUrl: dashboardsPart && urlOf(dashboardsPart) };

@@ -36,6 +36,8 @@ import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
 import { partArgs } from "./part-args.ts";
 import { isConcise } from "../../system/progress.ts";
+import { withFederation } from "./federation.ts";
+import { tenantLabel } from "../../plan/platform/index.ts";
 
 /** Creates the metrics components. */
 export function createMetrics(context: StackContext, platform: Platform): void {
@@ -73,7 +75,7 @@ function createPrometheus(context: StackContext, platform: Platform): void {
       },
       namespace: platform.inMesh("monitoring"),
       proxyLabels: podInjectionLabels(config.mesh),
-      jobs,
+      ...withFederation(context, platform, { jobs, rules: rulesOf(config, jobs) }),
       places: placesOf(context, platform),
       externalLabels: { cluster: clusterOf(config), stack },
       alertmanagers: alertmanager.enabled
@@ -82,7 +84,6 @@ function createPrometheus(context: StackContext, platform: Platform): void {
       alertRelabelling: quietRelabelling(stackWorkloads(config), ingressBackends(config)),
       hosts: podHosts(config.controlPlane),
       externalUrl: stackUrls(config)["prometheus"],
-      rules: rulesOf(config, jobs),
       retainVolumes: config.storage.retain,
     },
     { provider },
@@ -157,6 +158,7 @@ function createExporters(context: StackContext, platform: Platform): void {
       {
         ...kubeStateMetrics,
         ...partArgs("kubeStateMetrics", context, platform),
+        namespaceLabels: config.monitoring.forTenants && [tenantLabel],
         // On a shared platform, only the owner may read objects of the whole cluster.
         namespaces:
           config.platform === "shared"

@@ -1,5 +1,6 @@
 /** Settings that determine whether the monitoring survives the failure of one pod. */
 export interface AvailabilityOptions {
+  readonly fromOwner?: boolean | undefined;
   readonly prometheus: { readonly enabled: boolean; readonly replicas: number };
   readonly alertmanager: { readonly enabled: boolean; readonly replicas: number; readonly unattended: boolean };
 }
@@ -8,13 +9,13 @@ const key = "quorum:monitoring";
 
 /**
  * Warnings for components with a single replica: what is lost while it is down, as in each rollout and after a host
- * failure. There are none for local hosts, and for stacks without receivers of alerts.
+ * failure. There are none for local hosts, for tenants, and for stacks without receivers of alerts.
  */
 export function availabilityWarnings(
-  { prometheus, alertmanager }: AvailabilityOptions,
+  { prometheus, alertmanager, fromOwner = false }: AvailabilityOptions,
   { local }: { readonly local: boolean },
 ): string[] {
-  if (local || alertmanager.unattended) return [];
+  if (local || fromOwner || alertmanager.unattended) return [];
   return [
     ...(prometheus.enabled && prometheus.replicas === 1
       ? [`${key}.prometheus.replicas is 1: while that server is down, there are no metrics and no alerts; set it to 2`]

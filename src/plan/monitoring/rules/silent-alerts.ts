@@ -1,11 +1,12 @@
 import { type Problem, problemAt } from "../../util/index.ts";
 import { type ReceiverFilter, hasReceiver } from "./alertmanager-checks.ts";
+import type { SharedMonitoring } from "../../catalog/index.ts";
 
 /** Settings of a stack that determine whether its alerts reach someone. */
 interface AlertPath {
   readonly controlPlane: { readonly mode: "existing" } | { readonly mode: "kubeadm"; readonly local: boolean };
   readonly backup?: object | undefined;
-  readonly monitoring: {
+  readonly monitoring: SharedMonitoring & {
     readonly prometheus: { readonly enabled: boolean };
     readonly kubeStateMetrics: { readonly enabled: boolean };
     readonly existing?: { readonly prometheus?: object | undefined } | undefined;
@@ -50,8 +51,8 @@ export function alertSilence(stack: AlertPath): Problem | undefined {
 
 /** Set if a stack has backups of volumes whose failure notifies no one. */
 export function backupSilence(stack: AlertPath): Problem | undefined {
-  const { prometheus, kubeStateMetrics } = stack.monitoring;
-  const isBlind = prometheus.enabled && !kubeStateMetrics.enabled;
+  const { prometheus, kubeStateMetrics, ofOwner } = stack.monitoring;
+  const isBlind = prometheus.enabled && !kubeStateMetrics.enabled && ofOwner?.metrics !== true;
   const step = missingStep(stack) ?? (isBlind ? `enable ${key}.kubeStateMetrics` : undefined);
   if (stack.backup === undefined || step === undefined || isUnattended(stack)) return undefined;
   return problemAt("quorum:backup", {

@@ -6,6 +6,7 @@ export interface ScrapeJob {
   readonly scrape_interval?: string;
   readonly scheme?: "https";
   readonly honor_labels?: true;
+  readonly honor_timestamps?: false;
   readonly fallback_scrape_protocol?: string;
   /** Sample limit per scrape of one target, if it differs from the global one. */
   readonly sample_limit?: number;
@@ -38,9 +39,10 @@ export const accountToken = `${accountDirectory}/token`;
 
 /** Kubernetes service discovery of targets. */
 export interface Discovery {
-  readonly role: "pod" | "endpointslice" | "node";
+  readonly role: "pod" | "endpointslice" | "node" | "service";
+  readonly attach_metadata?: { readonly namespace: true };
   readonly namespaces?: { readonly names: readonly string[] };
-  readonly selectors?: readonly { readonly role: "pod"; readonly label: string; readonly field: string }[];
+  readonly selectors?: readonly { readonly role: "pod" | "service"; readonly label?: string; readonly field: string }[];
 }
 
 /** A rule on the labels of a target or of its series. */

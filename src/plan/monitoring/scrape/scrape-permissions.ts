@@ -52,6 +52,9 @@ function clusterRules(jobs: readonly ScrapeJob[]): PermissionRule[] {
           // Kubelets check clients of their metrics for this permission.
           { apiGroups: [""], resources: ["nodes/metrics"], verbs: ["get"] },
         ]),
+    ...(jobs.some((job) => job.kubernetes_sd_configs.some(({ role }) => role === "service"))
+      ? [{ apiGroups: [""], resources: ["namespaces", "services"], verbs: lookUp }]
+      : []),
     ...(ofPrograms.length === 0 ? [] : [{ nonResourceURLs: ["/metrics"], verbs: ["get"] }]),
   ];
 }

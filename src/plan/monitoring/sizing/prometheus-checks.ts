@@ -13,7 +13,9 @@ export function prometheusProblems(inputs: SizingInputs): Problem[] {
   const series = `about ${size.series} series`;
   const { defaults } = parts.prometheus;
   // With the default retention, Prometheus keeps the days that fit: its volume limits the retention, too.
-  const isDefault = retentionDays === defaults.retentionDays && storageGiB === defaults.storageGiB;
+  const isDefault =
+    retentionDays === defaults.retentionDays &&
+    (storageGiB === defaults.storageGiB || inputs.monitoring.fromOwner === true);
   return problemsBelow(key, [
     size.storageGiB > storageGiB &&
       !isDefault && [

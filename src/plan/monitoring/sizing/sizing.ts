@@ -21,6 +21,7 @@ export interface SizingInputs extends CountInputs {
   readonly ingress: ScrapeInputs["ingress"] & { readonly replicas?: number | undefined };
   readonly mesh?: MeshOfSizing | undefined;
   readonly monitoring: MonitoringPods & {
+    readonly fromOwner?: boolean | undefined;
     readonly prometheus: MonitoringPods["prometheus"] &
       StorageSettings & {
         readonly otlpReceiver?: boolean | undefined;
@@ -226,12 +227,14 @@ function clusterSeries(inputs: SizingInputs, nodes: number): number {
 
 /** Series of kube-state-metrics; on a shared platform, only for the stack's own objects. */
 function stateSeries(inputs: SizingInputs, nodes: number): number {
-  if (!inputs.monitoring.kubeStateMetrics.enabled) return 0;
+  const { kubeStateMetrics, fromOwner = false } = inputs.monitoring;
+  if (!kubeStateMetrics.enabled && !fromOwner) return 0;
   const owned = inputs.platform === "owned";
   const pods = owned ? podsOfCluster(inputs, nodes) : podsOfStack(inputs, nodes);
   const objects =
     Object.keys(inputs.services).length * objectsPerService + Object.keys(inputs.jobs).length * runsPerJob;
-  return pods * seriesOf.statePod + objects * seriesOf.stateObject + (owned ? nodes * seriesOf.stateNode : 0);
+  const perPod = seriesOf.statePod + (fromOwner ? seriesOf.cadvisor : 0);
+  return pods * perPod + objects * seriesOf.stateObject + (owned ? nodes * seriesOf.stateNode : 0);
 }
 
 /** Rounds up to two significant digits: an estimate is no more precise, and one more pod changes no rule. */
