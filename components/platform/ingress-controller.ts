@@ -12,6 +12,7 @@ import {
   traefikPod,
 } from "./traefik-pod.ts";
 import { accountSubjects, grantClusterRole, grantRole } from "./rbac.ts";
+import { namespaceProxy } from "./namespace-proxy.ts";
 
 export type { IngressControllerArgs } from "./traefik-pod.ts";
 
@@ -49,7 +50,13 @@ export class IngressController extends pulumi.ComponentResource {
       hostService(`${name}-hosts`, { ...args.hostService, metadata, ports, priorityClassName }, { parent: this });
     const config =
       args.waitsForRoutes === true ? partConfig(name, metadata, startupRouter, { parent: this }) : undefined;
-    const pods = { ...traefikPod(args, service.metadata.name, { hosts, config }), metadata, account };
+    const { tenantProxyImage: image } = args;
+    const namespaces = [...Object.values(args.served), namespace];
+    const proxy =
+      image === undefined
+        ? undefined
+        : namespaceProxy(name, { metadata, image, namespaces, expose: args.expose }, { parent: this });
+    const pods = { ...traefikPod(args, service.metadata.name, { hosts, proxy, config }), metadata, account };
     const after = { parent: this, dependsOn: grants };
     const workload = onHosts
       ? partDaemonSet(name, { ...pods, surges: hosts !== undefined }, after)
@@ -98,6 +105,18 @@ export class IngressController extends pulumi.ComponentResource {
   }
 }
 
+/** Lets the Traefik of the cluster's owner read the routes in a namespace of a tenant, which also needs `routesLabel`. */
+export function grantRoutes(
+  name: string,
+  namespace: pulumi.Input<string>,
+  ingressNamespace: pulumi.Input<string>,
+  opts: pulumi.CustomResourceOptions,
+): void {
+  const metadata = { name: "quorum-traefik", namespace, labels: selector };
+  const subjects = accountSubjects(selector.app, ingressNamespace);
+  grantRole(name, { metadata, rules: namespaceRules(false, ["secrets", "services"]), subjects }, opts);
+}
+
 type Rules = k8s.types.input.rbac.v1.PolicyRule[];
 const read = ["get", "list", "watch"];
 const gatewayGroup = ["gateway.networking.k8s.io"];
@@ -115,11 +134,11 @@ function clusterRules(gatewayApi: boolean): Rules {
   ];
 }
 
-function namespaceRules(gatewayApi: boolean): Rules {
+function namespaceRules(gatewayApi: boolean, core = ["configmaps", "secrets", "services"]): Rules {
   const kinds = ["backendtlspolicies", "gateways", "grpcroutes", "httproutes", "tlsroutes"];
   return [
     // All Secrets of the namespace: it lists certificates and passwords, and cannot be restricted to certain names.
-    { apiGroups: [""], resources: ["configmaps", "secrets", "services"], verbs: read },
+    { apiGroups: [""], resources: core, verbs: read },
     { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: read },
     { apiGroups: ["networking.k8s.io"], resources: ["ingresses"], verbs: read },
     { apiGroups: ["networking.k8s.io"], resources: ["ingresses/status"], verbs: ["update"] },

@@ -6,6 +6,7 @@ import type { HostService, HostServiceArgs } from "./host-service.ts";
 import { configMapVolume } from "./part-files.ts";
 import { type PartPod, tmpVolume } from "./part-pods.ts";
 import { firstUnprivilegedPort, restrictedPod } from "./restricted.ts";
+import type { NamespaceProxy } from "./namespace-proxy.ts";
 
 export interface IngressControllerArgs {
   /** Namespace of its pods. */
@@ -14,6 +15,11 @@ export interface IngressControllerArgs {
   readonly image: pulumi.Input<string>;
   /** Namespaces, by purpose, whose Ingresses and HTTPRoutes it serves, and whose Secrets it can therefore read. */
   readonly served: Readonly<Record<string, pulumi.Input<string>>>;
+  /**
+   * An image with Node 24.2 or newer, for a sidecar. With it, Traefik also serves the Ingresses of each namespace that has the label
+   * `quorum.dev/routes=true` and grants it access. @default it serves no other stack
+   */
+  readonly tenantProxyImage?: pulumi.Input<string> | undefined;
   /** Name of the IngressClass, and of the GatewayClass. A change replaces both. @default traefik */
   readonly className?: string | undefined;
   /** Replicas. @default 2 */
@@ -76,6 +82,7 @@ export const startupRouter = `http:
 /** Optional objects that the pod uses. */
 interface PodObjects {
   readonly hosts?: HostService | undefined;
+  readonly proxy?: NamespaceProxy | undefined;
   /** Name of the ConfigMap with `startupRouter`. */
   readonly config?: pulumi.Input<string> | undefined;
 }
@@ -92,13 +99,14 @@ export function controllerOf(namespace: pulumi.Input<string>): pulumi.Output<str
 export function traefikPod(
   args: IngressControllerArgs,
   service: pulumi.Output<string>,
-  { hosts, config }: PodObjects = {},
+  { hosts, proxy, config }: PodObjects = {},
 ): PartPod {
   const { httpPort, httpsPort } = args.expose;
   const lowest = Math.min(httpPort, httpsPort);
   const onHosts = args.hostAddresses !== undefined;
   const hasHostPorts = onHosts && hosts === undefined;
   const ping = { httpGet: { path: "/ping", port: "admin" } };
+  const initContainers = [proxy?.sidecar ?? [], hosts?.initContainer ?? []].flat();
   return {
     token: true,
     priorityClassName: args.priorityClassName,
@@ -111,15 +119,15 @@ export function traefikPod(
         }),
       },
       ...(!onHosts && { topologySpreadConstraints: softSpread(selector) }),
-      ...(hosts && { initContainers: [hosts.initContainer] }),
+      ...(initContainers.length > 0 && { initContainers }),
     },
     volumes: [tmpVolume(16), ...(config === undefined ? [] : [configMapVolume("config", configDirectory, config)])],
-    otherVolumes: hosts ? [hosts.volume] : [],
+    otherVolumes: [hosts?.volume ?? [], proxy?.volume ?? []].flat(),
     container: {
       name: pods.app,
       image: args.image,
       args: [
-        ...traefikArgs(args, hosts?.name ?? service),
+        ...traefikArgs(args, hosts?.name ?? service, proxy?.url),
         ...(config === undefined
           ? []
           : [`--providers.file.filename=${configDirectory}/config.yaml`, "--providers.file.watch=false"]),
@@ -163,6 +171,7 @@ function traefikArgs(
     gracePeriodSeconds = defaultGraceSeconds,
   }: IngressControllerArgs,
   service: pulumi.Output<string>,
+  proxyUrl: string | undefined,
 ): pulumi.Input<string>[] {
   const entryPoint = (name: string, port: number) => [
     `--entryPoints.${name}.address=:${port}`,
@@ -202,7 +211,9 @@ function traefikArgs(
     `${ingress}.proxyReadTimeout=0`,
     `${ingress}.proxySendTimeout=0`,
     pulumi.interpolate`${ingress}.controllerClass=${controllerOf(namespace)}`,
-    pulumi.interpolate`${ingress}.watchNamespaceSelector=kubernetes.io/metadata.name in (${watched.apply((names) => names.join(", "))})`,
+    proxyUrl !== undefined
+      ? `${ingress}.endpoint=${proxyUrl}`
+      : pulumi.interpolate`${ingress}.watchNamespaceSelector=kubernetes.io/metadata.name in (${watched.apply((names) => names.join(", "))})`,
     published === undefined
       ? pulumi.interpolate`${ingress}.publishService=${namespace}/${service}`
       : `${ingress}.publishStatusAddress=${published.join(",")}`,

@@ -25,7 +25,7 @@ import {
 } from "../plan/platform/index.ts";
 import { podSecurityProblems, securityProblems } from "../plan/security/index.ts";
 import { isMapping, oneProblem, type Problem, problemAt, suggestion } from "../plan/util/index.ts";
-import { acmeProblems, hostPortProblems, ingressProblems } from "../plan/ingress/index.ts";
+import { acmeProblems, hostPortProblems, ingressProblems, type SharedIngress } from "../plan/ingress/index.ts";
 import { serviceProblems } from "../plan/features/index.ts";
 import { podHosts, workloadProblems } from "../plan/services/index.ts";
 import { databaseProblems } from "../plan/workloads/index.ts";
@@ -49,7 +49,7 @@ export interface Sections extends Omit<
   readonly services: Readonly<Record<string, Service>>;
   readonly jobs: Readonly<Record<string, Job>>;
   readonly namespaces: NamespaceNames;
-  readonly ingress: ParsedSections["ingress"] & Pick<HostIngress, "surges">;
+  readonly ingress: ParsedSections["ingress"] & Pick<HostIngress, "surges"> & SharedIngress;
   readonly backup: (Backup & { readonly outbound: NonNullable<Backup["outbound"]> }) | undefined;
   /** As written; `monitoring` has the default of each component's `enabled`. */
   readonly requestedParts: Monitoring;

@@ -36,7 +36,6 @@ import {
   defaultPlatforms,
   completeCni,
   completeControlPlane,
-  completeIngress,
   withRecordedIstio,
 } from "./by-cluster.ts";
 import { imageCatalog } from "./catalog.ts";
@@ -59,6 +58,7 @@ import { ignoredBackups, rawConfigWarnings } from "./warnings.ts";
 import { withClusterRegistry } from "./cluster-registry.ts";
 import { type MeasuredRequests, measuredRequests } from "../plan/capacity/index.ts";
 import { withOwnerDefaults, withSharedMonitoring } from "./shared-monitoring.ts";
+import { withTenantIngress } from "./tenant-ingress.ts";
 
 export { imageCatalog } from "./catalog.ts";
 
@@ -247,7 +247,11 @@ function readSections({ raw, ...own }: OwnKeys, stored: StoredConfig, cluster: C
       outbound: backup.outbound ?? anyAddressAt(repositoryPort(backup.repository)),
     },
     ingress: ingress && {
-      ...completeIngress(ingress, cluster),
+      ...withTenantIngress(
+        ingress,
+        { platform, edition, controlPlane, cluster },
+        images?.unavailable.map(imageName) ?? [],
+      ),
       ...(ingress.controller === "traefik" && defaultsOf(edition).surgesIngress && { surges: true }),
     },
     loadBalancer: section("loadBalancer"),

@@ -12,16 +12,23 @@ import {
 } from "../plan/platform/index.ts";
 import { stackBackups, workloadEntries } from "../plan/workloads/index.ts";
 import { limitsCriticalPods } from "../plan/cluster/index.ts";
-import { challengeNamespaceRoles, planNetworkPolicies } from "../plan/connections/index.ts";
+import { challengeNamespaceRoles, planNetworkPolicies, tenantRoutesPolicy } from "../plan/connections/index.ts";
 import { type AppNamespaceRole, type Call, type NamespaceRole, namespaceRoleOf } from "../plan/calls/index.ts";
 import { partPriorityClass, partsWithIngress } from "../plan/catalog/index.ts";
 import { planSecurity } from "../plan/security/index.ts";
-import { hairpinConnections, hostPortAddresses, hostServiceAddresses, routesOf } from "../plan/ingress/index.ts";
+import {
+  hairpinConnections,
+  hostPortAddresses,
+  hostServiceAddresses,
+  routedNamespaceRoles,
+  routesLabel,
+  routesOf,
+} from "../plan/ingress/index.ts";
 import { ClusterUi } from "../../components/platform/cluster-ui.ts";
 import { CriticalPods } from "../../components/platform/critical-pods.ts";
 import { GeneratedSecrets } from "../../components/platform/generated-secrets.ts";
 import { Harbor } from "../../components/platform/harbor.ts";
-import { IngressController } from "../../components/platform/ingress-controller.ts";
+import { grantRoutes, IngressController } from "../../components/platform/ingress-controller.ts";
 import { LocalPath } from "../../components/platform/local-path.ts";
 import { NetworkPolicies } from "../../components/platform/network-policies.ts";
 import { PolicyEnforcer } from "../../components/platform/policy-enforcer.ts";
@@ -55,12 +62,23 @@ export interface Platform {
 export function createPlatform(context: StackContext): Platform {
   const { stack, config, provider, images, connections } = context;
   const enforced = installsPolicyEnforcer(config.controlPlane);
+  const { controller, servesTenants, offered } = config.ingress;
+  const routed = routedNamespaceRoles(offered, connections.connections);
+  const security = planSecurity(
+    config,
+    connections.places,
+    images.repository,
+    challengeNamespaceRoles(config).length > 0,
+  );
   const namespaces = new SecurityBaseline(
     "security",
     {
       stack,
       owner: config.owner,
-      ...planSecurity(config, connections.places, images.repository, challengeNamespaceRoles(config).length > 0),
+      ...security,
+      namespaces: security.namespaces.map((item) =>
+        routed.includes(item.place) ? { ...item, labels: { ...item.labels, [routesLabel]: "true" } } : item,
+      ),
       hasLowPriority: hasLowPriority(config),
       offer: planOffer(config, stack),
       pull: config.images.pull,
@@ -72,7 +90,10 @@ export function createPlatform(context: StackContext): Platform {
   const policies = new NetworkPolicies(
     "network-policies",
     {
-      policies: planNetworkPolicies({ ...connections, connections: allowed }, config.namespaces),
+      policies: [
+        ...planNetworkPolicies({ ...connections, connections: allowed }, config.namespaces),
+        ...(controller === "traefik" && servesTenants === true ? [tenantRoutesPolicy] : []),
+      ],
       namespaces: Object.fromEntries(
         connections.places.map((namespaceRole) => [namespaceRole, namespaces.nameOf(namespaceRole)]),
       ),
@@ -81,6 +102,8 @@ export function createPlatform(context: StackContext): Platform {
   );
   if (enforced) new PolicyEnforcer("policy-enforcer", { image: images.thirdParty(policyEnforcer) }, { provider });
   const nameOf = (namespaceRole: NamespaceRole) => policies.nameOf(namespaceRole);
+  if (offered !== undefined)
+    for (const place of routed) grantRoutes(`routes-${place}`, nameOf(place), offered.namespace, { provider });
   const generated = new Map<NamespaceRole, pulumi.Output<string>>();
   const jobOf = (namespaceRole: NamespaceRole) => {
     const job = generatorOf(namespaceRole);
@@ -193,6 +216,7 @@ export function createIngressController(
       image: images.thirdParty("traefik"),
       hostAddresses: hostPortAddresses(config),
       hostService: addresses && { addresses, image: images.thirdParty("node") },
+      tenantProxyImage: ingress.servesTenants === true ? images.thirdParty("node") : undefined,
       waitsForRoutes: ingress.surges,
       gatewayApi: routesOf(services).length > 0,
       priorityClassName: partPriorityClass(config.platform),

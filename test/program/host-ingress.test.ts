@@ -43,7 +43,7 @@ it("edition 4 adds a Service for the running pods, and replaces them by a surge"
   expect(JSON.stringify(next)).not.toContain("hostPort");
   expect(next.selector).toEqual(old.selector);
   expect(next.updateStrategy.rollingUpdate.maxUnavailable).toBe(0);
-  expect(next.template.spec.initContainers).toMatchObject([{ args: ["wait"] }]);
+  expect(next.template.spec.initContainers).toMatchObject([{ name: "namespace-proxy" }, { args: ["wait"] }]);
   expect(after["Service traefik-hosts"].spec).toMatchObject({
     type: "LoadBalancer",
     externalTrafficPolicy: "Local",

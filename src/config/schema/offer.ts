@@ -1,7 +1,8 @@
-import { choice, dnsName, flag, label, list, mapping, text } from "./shapes.ts";
+import { choice, dnsName, flag, integer, label, list, mapping, text } from "./shapes.ts";
 import { sharedPages } from "../../plan/catalog/index.ts";
 
 const namespace = (example: string) => label("a namespace", example).describe("Its namespace.");
+const hostAddresses = list(text("an address", "203.0.113.11", /^\S+$/), "addresses").optional();
 
 export const offeredMonitoring = mapping({
   namespace: namespace("monitoring"),
@@ -32,6 +33,12 @@ export const offerSchema = mapping({
     namespace: namespace("ingress"),
     className: text("the name of an IngressClass", "traefik", dnsName, 253).describe("Its IngressClass."),
     issuer: label("the name of a ClusterIssuer", "letsencrypt").optional().describe("Its ClusterIssuer."),
+    httpPort: integer(1, 65_535, 8080).optional().describe("Its port for HTTP. Default: 80."),
+    httpsPort: integer(1, 65_535, 8443).optional().describe("Its port for HTTPS. Default: 443."),
+    addresses: hostAddresses.describe("With `hostPorts`, all addresses at which it answers."),
+    publicAddresses: hostAddresses.describe("With `hostPorts`, the addresses for DNS records."),
+    checkDns: flag().optional().describe("The owner's `acme.checkDns`. Default: true."),
+    behindProxy: flag().optional().describe("Whether it has `trustedProxies`. Default: false."),
   })
     .optional()
     .describe("Its Traefik."),

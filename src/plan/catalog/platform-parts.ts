@@ -32,6 +32,7 @@ export interface PlatformInputs {
     readonly controller: "traefik" | "istio" | "existing";
     readonly expose?: (IngressPorts & HostIngress["expose"]) | undefined;
     readonly surges?: boolean | undefined;
+    readonly servesTenants?: boolean | undefined;
   };
   readonly ui?: { readonly headlamp: { readonly enabled: boolean; readonly expose?: object | undefined } } | undefined;
   readonly mesh?:

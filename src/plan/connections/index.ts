@@ -8,3 +8,4 @@ export { remoteCalls, type IngressPolicy, refusalOf } from "./refused-calls.ts";
 export { searchesOf } from "./searches.ts";
 export { uncalledServiceWarnings } from "./uncalled-services.ts";
 export { type ConnectablePods, connectPods, type OtherPods, type PodConnections } from "./workload-connections.ts";
+export { tenantRoutesPolicy } from "./tenant-routes-policy.ts";

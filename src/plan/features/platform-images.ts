@@ -27,7 +27,7 @@ export const platformImages = {
   kiali: imagesOf(platformParts.kiali),
   "ingress-controller": (config) => [
     ...imagesOf(platformParts.traefik)(config),
-    ...(hasHostService(config.ingress) ? ["node"] : []),
+    ...(hasHostService(config.ingress) || config.ingress.servesTenants === true ? ["node"] : []),
   ],
   "cert-manager": ({ ingress }) => (ingress.acme === undefined ? [] : certManagerImages),
   "volume backups": ({ backup }) => (backup === undefined ? [] : ["restic"]),

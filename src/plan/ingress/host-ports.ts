@@ -1,11 +1,14 @@
 import type { StackKeys } from "../../config/schema/slice.ts";
-import { type Connection, isPeer, tcp, within } from "../calls/index.ts";
+import { type Connection, type Endpoint, isPeer, tcp, within } from "../calls/index.ts";
 import { hasHostService, type HostIngress, platformParts } from "../catalog/index.ts";
 import { type HostSettings, isNode, type KubeadmSettings, publicAddressOf } from "../control-plane/layout/index.ts";
 import { isPrivateAddress, list, oneProblem, parseAddress, type Problem } from "../util/index.ts";
+import type { SharedIngress } from "./ingress.ts";
 
-interface HostPortSettings {
-  readonly ingress: Pick<StackKeys["ingress"], "controller" | "expose" | "acme"> & Pick<HostIngress, "surges">;
+export interface HostPortSettings {
+  readonly ingress: Pick<StackKeys["ingress"], "controller" | "expose" | "acme"> &
+    SharedIngress &
+    Pick<HostIngress, "surges">;
   readonly controlPlane:
     | { readonly mode: "existing" }
     | ({ readonly mode: "kubeadm" } & Pick<KubeadmSettings, "hosts" | "balancer"> &
@@ -46,14 +49,16 @@ export function hostServiceAddresses({ ingress, controlPlane }: HostPortSettings
  * before a NetworkPolicy sees it.
  */
 export function hairpinConnections(settings: HostPortSettings, connections: readonly Connection[]): Connection[] {
-  const addresses = hostServiceAddresses(settings) ?? [];
+  const { offered } = settings.ingress;
+  const addresses = offered?.addresses ?? hostServiceAddresses(settings) ?? [];
+  const traefik: Endpoint = offered ? { kind: "controller", namespace: offered.namespace } : platformParts.traefik.pods;
   const { httpPort, httpsPort } = settings.ingress.expose;
   return connections.flatMap(({ from, to, port, endPort = port ?? Infinity, protocol, why }) => {
     if (!isPeer(from) || to.kind !== "subnet" || !addresses.some((address) => within(`${address}/32`, to.subnet)))
       return [];
     return [httpPort, httpsPort]
       .filter((served) => port === undefined || (protocol === "TCP" && served >= port && served <= endPort))
-      .map((served) => tcp(from, platformParts.traefik.pods, served, why));
+      .map((served) => tcp(from, traefik, served, why));
   });
 }
 

@@ -2,14 +2,16 @@ export { skipAwait } from "./ingress-annotations.ts";
 export { type IngressConfig, ingressProblems, tlsPortProblem } from "./ingress-checks.ts";
 export { ingressHints } from "./ingress-hints.ts";
 export * from "./ingress.ts";
-export { ignoredAnnotationWarnings, ignoredProtection } from "./traefik-annotations.ts";
+export { ignoredAnnotationWarnings, ignoredProtection, usesTraefik } from "./traefik-annotations.ts";
 export { acmeProblems } from "./acme-checks.ts";
 export { certManagerImages, certManagerMetricsPort, certManagerObjects, certManagerValues } from "./cert-manager.ts";
 export {
   hairpinConnections,
   hostPortAddresses,
   hostPortProblems,
+  type HostPortSettings,
   hostServiceAddresses,
   hostServiceWarnings,
 } from "./host-ports.ts";
+export { ingressOffer, routedNamespaceRoles, routesLabel } from "./tenant-routes.ts";
 export { acmeHostnames, type IngressSources, issuersOf, stackIngresses } from "./stack-ingresses.ts";

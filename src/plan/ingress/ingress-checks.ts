@@ -12,7 +12,7 @@ import {
 } from "./ingress.ts";
 import { type IngressPorts, platformParts } from "../catalog/index.ts";
 import { claimName, type Explanation, oneProblem, type Problem, problemAt } from "../util/index.ts";
-import { ignoredProtection } from "./traefik-annotations.ts";
+import { ignoredProtection, usesTraefik } from "./traefik-annotations.ts";
 
 interface CheckedService extends Slice<ServiceKeys, "headless" | "affinitySeconds?"> {
   readonly protocol?: string | undefined;
@@ -29,6 +29,7 @@ export interface IngressConfig {
   > &
     Slice<StackKeys["ingress"], "annotations?" | "gateway.namespace?" | "gateway.listeners?.{}"> & {
       readonly expose: IngressPorts;
+      readonly offered?: object | undefined;
     };
 }
 
@@ -66,9 +67,7 @@ export function ingressProblems(config: IngressConfig): Problem[] {
         { ...config.services[name], ingress },
         hasPatterns(ingress, patterns),
       ),
-      ...(config.ingress.controller === "traefik"
-        ? ignoredProtection(`quorum:services.${name}.ingress.annotations`, ingress)
-        : []),
+      ...(usesTraefik(config.ingress) ? ignoredProtection(`quorum:services.${name}.ingress.annotations`, ingress) : []),
       ...userProblems(`quorum:services.${name}.ingress.basicAuth`, ingress.basicAuth),
     ]),
     ...pathProblems(named, config.ingress.controller),
@@ -155,6 +154,11 @@ function serviceProblems(name: string, item: Entry[1], { services, ingress }: In
         fix: "remove one of them",
       }),
     );
+  }
+  if (item.api === "HTTPRoute" && ingress.offered !== undefined) {
+    const rule = "the Traefik of the cluster's owner serves only the Ingresses of other stacks";
+    const fix = "remove it, or name another controller's Gateway in quorum:ingress.gateway";
+    return [...problems, problemAt(`${key}.api`, { value: "HTTPRoute", rule, fix })];
   }
   if (item.api === "HTTPRoute") {
     if (item.basicAuth !== undefined) {
@@ -328,7 +332,7 @@ function mixedCertificateProblems(entries: readonly NamedEntry[]): Problem[] {
 function gatewayProblems(entries: readonly NamedEntry[], { ingress }: IngressConfig): Problem[] {
   const routes = entries.filter(([, { api }]) => api === "HTTPRoute");
   const [first] = routes;
-  if (first === undefined) return [];
+  if (first === undefined || ingress.offered !== undefined) return [];
   if (ingress.controller === "existing") {
     if (ingress.gateway.namespace !== undefined) return [];
     const details = {

@@ -1,5 +1,7 @@
 import type { IngressPorts } from "../catalog/index.ts";
 import { byKey } from "../util/index.ts";
+import type { offerSchema } from "../../config/schema/offer.ts";
+import type { ValueOf } from "../../config/schema/slice.ts";
 
 /** A service's settings for external requests, by an Ingress or an HTTPRoute. */
 export interface IngressSettings {
@@ -17,6 +19,17 @@ export interface IngressSettings {
   readonly rewritePath?: string | undefined;
   /** Additional annotations of the object. @default none */
   readonly annotations?: Readonly<Record<string, string>> | undefined;
+}
+
+/** The Traefik of a cluster's owner. */
+export type OfferedIngress = NonNullable<ValueOf<typeof offerSchema>["ingress"]>;
+
+/** What parsing adds to `quorum:ingress` of a cluster's owner, and of its tenants. */
+export interface SharedIngress {
+  /** Whether the stack's Traefik serves tenants. @default false */
+  readonly servesTenants?: boolean | undefined;
+  /** The owner's Traefik, if it serves this stack. */
+  readonly offered?: OfferedIngress | undefined;
 }
 
 export interface IngressServices {

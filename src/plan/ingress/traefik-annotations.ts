@@ -26,6 +26,15 @@ export const supportedAnnotations: readonly string[] = `
   .trim()
   .split(/\s+/);
 
+/** Whether a Traefik of quorum serves a stack: its own, or that of the cluster's owner. */
+export const usesTraefik = ({
+  controller,
+  offered,
+}: {
+  readonly controller: string;
+  readonly offered?: unknown;
+}): boolean => controller === "traefik" || offered !== undefined;
+
 /** Values with which Traefik behaves as without the annotation. */
 const defaults: Readonly<Record<string, string>> = {
   "affinity-mode": "persistent",
@@ -101,7 +110,7 @@ const customHeaders = "nginx.ingress.kubernetes.io/custom-headers";
 
 /** All other annotations that the stack's own Traefik ignores, or cannot serve. */
 export function ignoredAnnotationWarnings({ services, ingress }: AnnotatedServices): string[] {
-  if (ingress.controller !== "traefik") return [];
+  if (!usesTraefik(ingress)) return [];
   return Object.entries(services).flatMap(([service, { ingress: route }]) => [
     ...(route?.api === "Ingress" && route.annotations?.[customHeaders] !== undefined
       ? [

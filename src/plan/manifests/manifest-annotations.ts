@@ -1,6 +1,6 @@
 import { type ChartObject, describe } from "../objects/index.ts";
 import { type Problem, problemAt } from "../util/index.ts";
-import { ignoredProtection } from "../ingress/index.ts";
+import { ignoredProtection, usesTraefik } from "../ingress/index.ts";
 import { type ManifestSource, objectsOf, withIngressClass } from "../calls/index.ts";
 
 /** Settings of a configuration that determine which controller serves an Ingress. */
@@ -10,9 +10,9 @@ export interface ControllerSettings {
 }
 
 /** Ingress annotations that protect nothing, because the stack's own Traefik serves the Ingress. */
-export function annotationProblems(source: ManifestSource, { controller, className }: ControllerSettings): Problem[] {
-  if (controller !== "traefik") return [];
-  const own = className ?? "traefik";
+export function annotationProblems(source: ManifestSource, ingress: ControllerSettings): Problem[] {
+  if (!usesTraefik(ingress)) return [];
+  const own = ingress.className ?? "traefik";
   return objectsOf(source)
     .filter((object) => object.kind === "Ingress" && classOf(withIngressClass(object, own)) === own)
     .flatMap((object) =>

@@ -3,6 +3,7 @@ import type { Slice, StackKeys, ValueOf } from "../../config/schema/slice.ts";
 import { usesClusterRegistry } from "../images/index.ts";
 import { valueAt } from "../util/index.ts";
 import type { Present, SharedMonitoring } from "../catalog/index.ts";
+import { type HostPortSettings, ingressOffer } from "../ingress/index.ts";
 
 /** What the stack that owns a cluster runs for its tenants. */
 export type Offer = ValueOf<typeof offerSchema>;
@@ -38,20 +39,15 @@ interface OfferInputs extends Slice<StackKeys, "namespaces.*" | "ingress" | "ima
 }
 
 /** The offer of a stack; undefined if it can have no tenants. */
-export function planOffer(config: OfferInputs & OwnerInputs, stack: string): Offer | undefined {
+export function planOffer(config: OfferInputs & OwnerInputs & HostPortSettings, stack: string): Offer | undefined {
   if (!offersPlatform(config)) return undefined;
   const { owner, ingress, namespaces, images } = config;
   return {
     stack,
     owner,
-    ...(ingress.controller === "traefik" && {
-      ingress: {
-        namespace: namespaces.ingress,
-        className: ingress.className ?? "traefik",
-        issuer: ingress.acme?.issuer,
-      },
-    }),
     ...(config.monitoring?.forTenants && { monitoring: config.monitoring.forTenants }),
+    ...(ingress.controller === "traefik" &&
+      ingress.servesTenants === true && { ingress: ingressOffer(config, namespaces.ingress) }),
     ...(usesClusterRegistry(images) && { registry: { namespace: namespaces.registry } }),
   };
 }

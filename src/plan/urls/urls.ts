@@ -20,7 +20,11 @@ export interface UrlSettings {
   readonly monitoring: Readonly<Record<ExposedPart, ReachedPart>> & {
     readonly tls?: object | undefined;
   };
-  readonly ingress: { readonly controller: "traefik" | "istio" | "existing"; readonly expose: IngressPorts };
+  readonly ingress: {
+    readonly controller: "traefik" | "istio" | "existing";
+    readonly expose: IngressPorts;
+    readonly offered?: object | undefined;
+  };
   readonly ui: { readonly headlamp: ReachedPart };
   readonly mesh?: { readonly kiali: ReachedPart } | undefined;
   readonly controlPlane:
@@ -96,13 +100,13 @@ export function pageUrls(settings: UrlSettings, fallback?: string): Record<strin
   return Object.fromEntries(urls.map(([name, url]) => [name, `${url}${pages[name] ?? ""}`]));
 }
 
-/** An existing controller's ports are unknown, so the default ports are assumed. */
+/** The ports of an existing controller other than the owner's Traefik are unknown, so the default ports are assumed. */
 export function ingressUrl(
   { path = "/", tls, ...named }: IngressUrl,
-  { controller, expose }: UrlSettings["ingress"],
+  { controller, expose, offered }: UrlSettings["ingress"],
 ): string {
   const [hostname = ""] = hostnamesOf(named);
-  const { httpPort, httpsPort } = controller !== "existing" ? expose : { httpPort: 80, httpsPort: 443 };
+  const { httpPort, httpsPort } = controller !== "existing" || offered ? expose : { httpPort: 80, httpsPort: 443 };
   const plain = `http://${hostname}${httpPort === 80 ? "" : `:${httpPort}`}`;
   const secure = `https://${hostname}${httpsPort === 443 ? "" : `:${httpsPort}`}`;
   return `${tls === undefined ? plain : secure}${path === "/" ? "" : path}`;
