@@ -38,8 +38,11 @@ export function completeControlPlane(
       ...(hasMetallb && { hasMetallb }),
     };
   }
+  const { ssh = { user: "root", port: 22 }, hosts, ...others } = given;
   return {
-    ...given,
+    ...others,
+    // These hosts are another stack's, so no plan must take them for this one's.
+    ...((hosts ?? given.ssh) && { login: { ssh, hosts: hosts ?? {} } }),
     policyEnforcer,
     // Only add to what a policy allows, so that allowed connections stay allowed.
     dnsCaches: [...new Set([...given.dnsCaches, ...(cluster?.dns.addresses ?? [])])],

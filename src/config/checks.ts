@@ -38,6 +38,7 @@ import { givenKeys, namesIn, type Raw } from "./values.ts";
 import type { ControlPlaneConfig } from "./by-cluster.ts";
 import type { Job, NamespaceNames, Service } from "./complete.ts";
 import { clusterRegistryProblems } from "./cluster-registry.ts";
+import { keyProblems, tenantLoginProblems } from "./login-checks.ts";
 
 /** The sections of a configuration, each valid by itself. */
 export interface Sections extends Omit<
@@ -78,6 +79,7 @@ const checks: readonly Check[] = [
   ({ images }, { catalog }) => imageProblems(images, catalog),
   missingRegistryProblems,
   clusterRegistryProblems,
+  tenantLoginProblems,
   (sections, { complete }) => (complete ? placeholderDigestProblems(sections) : []),
   ({ namespaces }) => namespaceProblems(namespaces),
   ({ platform, namespaces, security, storage, requestedParts: monitoring, ingress, mesh, controlPlane }) =>
@@ -317,35 +319,11 @@ export function placeholderDigestProblems({ images, services }: Pick<Sections, "
 function hostProblems(controlPlane: ControlPlaneConfig, catalog: ImageCatalog): Problem[] {
   if (controlPlane.mode === "existing") return [];
   const { ssh, kubernetesVersion, local } = controlPlane;
-  const problems = [...controlPlaneProblems(controlPlane), ...policyEnforcerProblems(controlPlane)];
-  const given = ssh.privateKey !== undefined || ssh.privateKeyFile !== undefined;
-  if (!given && ssh.agent !== true) {
-    problems.push(
-      problemAt("quorum:controlPlane.ssh.privateKeyFile", {
-        value: null,
-        rule: "host steps need a key",
-        fix: "set it, for example to ~/.ssh/id_ed25519, or set the secret privateKey, or agent to true",
-      }),
-    );
-  }
-  if (given && ssh.agent === true) {
-    problems.push(
-      problemAt("quorum:controlPlane.ssh.agent", {
-        value: "true",
-        rule: "a private key is set too",
-        fix: "remove one of them",
-      }),
-    );
-  }
-  if (ssh.privateKey !== undefined && ssh.privateKeyFile !== undefined) {
-    problems.push(
-      problemAt("quorum:controlPlane.ssh.privateKeyFile", {
-        value: `"${ssh.privateKeyFile}"`,
-        rule: "privateKey is set too",
-        fix: "remove one of them",
-      }),
-    );
-  }
+  const problems = [
+    ...controlPlaneProblems(controlPlane),
+    ...policyEnforcerProblems(controlPlane),
+    ...keyProblems(ssh, "host steps need a key"),
+  ];
   if (controlPlane.install === true && local)
     problems.push(
       problemAt("quorum:controlPlane.install", {

@@ -1,9 +1,10 @@
-import { clusterRegistry, outsideRegistryProblem, usesClusterRegistry } from "../plan/images/index.ts";
+import { clusterRegistry, outsideRegistryProblem, tenantRegistry, usesClusterRegistry } from "../plan/images/index.ts";
 import { installsPolicyEnforcer } from "../plan/platform/index.ts";
 import { type Problem, problemAt } from "../plan/util/index.ts";
 import type { Sections } from "./checks.ts";
+import { tenantLogin } from "./tenant.ts";
 
-type Inputs = Pick<Sections, "images" | "controlPlane" | "registry" | "requestedParts">;
+type Inputs = Pick<Sections, "images" | "controlPlane" | "registry" | "requestedParts" | "namespaces" | "cluster">;
 
 /** The registry has no passwords, so it depends on the NetworkPolicies and on the firewall. */
 function canHaveRegistry({ controlPlane, registry }: Pick<Inputs, "controlPlane" | "registry">): boolean {
@@ -11,18 +12,28 @@ function canHaveRegistry({ controlPlane, registry }: Pick<Inputs, "controlPlane"
   return controlPlane.network.firewall === true && installsPolicyEnforcer(controlPlane);
 }
 
-/** The sections that change if a stack on own hosts builds images, and names no registry for them. */
+/** The sections that change if a stack on servers builds images, and names no registry for them. */
 export function withClusterRegistry(all: Inputs): Partial<Inputs> {
   const { images, controlPlane, requestedParts } = all;
   const builds = Object.keys(images.builds).length > 0 || requestedParts.dashboards.enabled === true;
-  if (images.registry !== "" || !builds || !canHaveRegistry(all)) return {};
+  if (images.registry !== "" || !builds) return {};
+  const { namespaces, cluster } = all;
+  // Without a recorded offer, the stack must still be valid for the command that records it.
+  const isOffered = cluster?.offer === undefined || cluster.offer.registry !== undefined;
+  if (tenantLogin(controlPlane) !== undefined && isOffered && all.registry === undefined)
+    return {
+      images: { ...images, registry: tenantRegistry(namespaces.apps) },
+      namespaces: { ...namespaces, registry: cluster?.offer?.registry?.namespace ?? namespaces.registry },
+    };
+  if (!canHaveRegistry(all)) return {};
   const hosts = { ...controlPlane, hasRegistry: true };
   return { images: { ...images, registry: clusterRegistry.host }, controlPlane: hosts };
 }
 
 /** Settings that the cluster's registry cannot serve. */
-export function clusterRegistryProblems({ images, controlPlane, security, storage }: Sections): Problem[] {
+export function clusterRegistryProblems({ images, controlPlane, namespaces, security, storage }: Sections): Problem[] {
   if (!usesClusterRegistry(images)) return [];
+  if (tenantLogin(controlPlane) !== undefined && images.registry === tenantRegistry(namespaces.apps)) return [];
   if (!("hasRegistry" in controlPlane))
     return [
       problemAt("quorum:images.registry", {
@@ -38,4 +49,14 @@ export function clusterRegistryProblems({ images, controlPlane, security, storag
       images.unavailable.includes(name) ? `a stack with ${name} in quorum:images.unavailable` : [],
     ),
   ].map(outsideRegistryProblem);
+}
+
+/** The name of the cluster whose registry has a stack's builds; undefined for a registry outside. */
+export function registryCluster({
+  images,
+  controlPlane,
+}: Pick<Inputs, "controlPlane"> & { readonly images: { readonly registry: string } }): string | undefined {
+  if (!usesClusterRegistry(images)) return undefined;
+  // kubeadm names the context USER@CLUSTER.
+  return controlPlane.mode === "kubeadm" ? controlPlane.clusterName : controlPlane.context.split("@").at(-1);
 }

@@ -6,6 +6,7 @@ import { asEphemeral, ephemeralKey } from "./ephemeral.ts";
 import { readStackFile, type StackFile } from "./stack-file.ts";
 import { sectionPrefix, withPrefixes } from "./stack-keys.ts";
 import { withLineNumbers } from "./stack-lines.ts";
+import { inheritedByTenant } from "./tenant.ts";
 
 type Sections = Readonly<Record<string, unknown>>;
 
@@ -112,7 +113,7 @@ const keepsNull =
 
 /** Merges the sections of files, each over the earlier ones. */
 export const mergeLayers = (layers: readonly unknown[]): Sections =>
-  layers.reduce((all, layer) => mergePatch(all, layer, []), {}) as Sections;
+  layers.reduce((all, layer) => mergePatch(inheritedByTenant(all, layer), layer, []), {}) as Sections;
 
 /** JSON Merge Patch (RFC 7396): mappings are merged by key, null removes one, and anything else replaces. */
 function mergePatch(target: unknown, patch: unknown, path: readonly string[]): unknown {

@@ -271,7 +271,7 @@ function readSections({ raw, ...own }: OwnKeys, stored: StoredConfig, cluster: C
   };
   if (cluster !== undefined && !wrong.has("mesh") && !wrong.has("namespaces"))
     Object.assign(all, withRecordedIstio(all, raw, cluster));
-  if (!["images", "controlPlane", "monitoring"].some((name) => wrong.has(name)))
+  if (!["images", "controlPlane", "monitoring", "namespaces"].some((name) => wrong.has(name)))
     Object.assign(all, withClusterRegistry(all));
   // The monitoring's defaults depend on these sections.
   if (["platform", "images", "ingress", "monitoring", "controlPlane", "namespaces"].some((name) => wrong.has(name)))

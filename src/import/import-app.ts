@@ -52,7 +52,10 @@ export async function importApp(given: ImportRequest): Promise<Written> {
   const input = { ...stated, ...(env && { shell: env.shell }) };
   const { digests, canPullGrafana, ...known } = await readImagesOf(request, input, cluster);
   const translated = await translate(request, { ...input, ...known }, env?.withhold);
-  const app = cluster.domains === undefined ? translated : await withDomains(translated, cluster.domains, request.ask);
+  const app =
+    cluster.domains === undefined
+      ? translated
+      : await withDomains(translated, cluster.domains, request.ask, cluster.offer?.ingress?.issuer);
   const directory = source?.kind === "compose" ? source.directory : ".";
   return writeStack(stack, app, { cluster: { ...cluster, canPullGrafana }, digests, directory, say });
 }

@@ -30,6 +30,7 @@ import { acceptsMetrics } from "./monitoring/traces.ts";
 import type { Platform } from "./platform.ts";
 import { ingressSplit, trafficArgs } from "./service-traffic.ts";
 import { isLookahead } from "../config/runner.ts";
+import { priorityPlatform } from "../plan/platform/index.ts";
 
 type Service = StackContext["config"]["services"][string];
 
@@ -196,7 +197,7 @@ function createService(
       hostname: service.ingress && requestedHostname(service.ingress),
       throughGateway: service.ingress?.api === "HTTPRoute" && config.ingress.controller !== "istio",
       protocol: service.protocol ?? (isMeshed(config.mesh) ? "http" : undefined),
-      priorityClassName: priorityClassOf(service.priority, config.platform),
+      priorityClassName: priorityClassOf(service.priority, priorityPlatform(config)),
       ...(service.traces && gateway),
       ...(byAgent &&
         port !== undefined && { annotations: { ...scrapeAnnotations(port, path), ...service.annotations } }),

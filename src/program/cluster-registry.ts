@@ -8,10 +8,17 @@ import { knownCluster } from "./known-value.ts";
 import type { Platform } from "./platform.ts";
 import { isPulumiEngine } from "./supervisor.ts";
 
-/** Creates the private registry of a stack that names no other, and then the images that are pushed to it. */
+/** Creates the private registry of a stack that names no other and is no tenant, and then the images that are pushed to it. */
 export function createClusterRegistry(context: StackContext, platform: Platform): void {
   const { config, provider, images } = context;
-  if (!usesClusterRegistry(config.images) || config.controlPlane.mode !== "kubeadm") return;
+  if (!usesClusterRegistry(config.images)) return;
+  // The direct engine asks the registry itself in each run. Pulumi's engine only pushes again if an input has changed.
+  const buildAfter = (ready: pulumi.Output<string>): void =>
+    images.buildInto({
+      namespace: config.namespaces.registry,
+      volumeId: ready.apply(async () => (isPulumiEngine() ? readClaimId(context) : "")),
+    });
+  if (config.controlPlane.mode !== "kubeadm") return buildAfter(pulumi.output(""));
   const { statefulSet } = new ClusterRegistry(
     clusterRegistry.name,
     {
@@ -24,9 +31,7 @@ export function createClusterRegistry(context: StackContext, platform: Platform)
     },
     { provider },
   );
-  // The direct engine asks the registry itself in each run. Pulumi's engine only pushes again if an input has changed.
-  const volumeId = statefulSet.urn.apply(async () => (isPulumiEngine() ? readClaimId(context) : ""));
-  images.buildInto({ namespace: config.namespaces.registry, volumeId });
+  buildAfter(statefulSet.urn);
 }
 
 /** @returns an empty string if there is no claim, or if a preview cannot read it */

@@ -21,7 +21,7 @@ import { createServiceExporters } from "./monitoring/exporters.ts";
 import { createMonitoring } from "./monitoring/monitoring.ts";
 import { CreatedServices, stackOutputs } from "./outputs.ts";
 import { ObjectPatches } from "./patches.ts";
-import { preparePlainPulumi, selectLocalCluster } from "./plain-pulumi.ts";
+import { logInTenant, preparePlainPulumi, selectLocalCluster } from "./plain-pulumi.ts";
 import { createIngressController, createPlatform, createRegistry, createUi, type Platform } from "./platform.ts";
 import { warnAboutOlderMigrations } from "./preflight/older-migrations.ts";
 import { keepPodsWithData } from "./preflight/pods-with-data.ts";
@@ -39,6 +39,7 @@ import { reportProgram } from "./arguments/report.ts";
 import { awaitDependencies, declareRecord, mergeConfig } from "./arguments/program-config.ts";
 import { createProvider } from "./cluster/cluster-provider.ts";
 import { kubeconfigKey } from "../config/program-record.ts";
+import { registerTenant } from "./tenant.ts";
 
 /** These read the cluster, and can stop the program before any object changes. */
 const preflightChecks = [
@@ -77,6 +78,7 @@ async function declareStack(options: DeployOptions, supervisor: Supervisor | und
     return unplanned;
   }
   const dependsOn = await awaitDependencies(options);
+  await logInTenant(stack);
   const localNodes = await selectLocalCluster(stack);
   const config = await withManifestSources(await loadWithRecord(stack));
   logWarnings(config);
@@ -113,6 +115,7 @@ async function declareStack(options: DeployOptions, supervisor: Supervisor | und
 
 async function createObjects(context: StackContext): Promise<Platform> {
   const base = createPlatform(context);
+  registerTenant(context, base);
   createClusterRegistry(context, base);
   const traffic = createTraffic(context, await createMesh(context, base));
   const platform = createManifestObjects(context, traffic.platform);

@@ -35,6 +35,7 @@ import { withLineNumbers } from "../config/stack-lines.ts";
 import type { ControlPlaneConfig } from "../config/by-cluster.ts";
 import { linkKubeconfig } from "../local/kubeconfig-link.ts";
 import { onLocalRelease } from "../local/local-kubernetes.ts";
+import { withLoginFile } from "../config/tenant.ts";
 
 export { type Config, imageCatalog, parseConfig } from "../config/parse.ts";
 
@@ -49,7 +50,9 @@ type StackControlPlane = (
   | ExistingControlPlaneArgs
   | (KubeadmControlPlaneArgs & KubeadmSettings & { readonly ssh: Required<Pick<SshArgs, "user" | "port">> })
 ) &
-  Partial<Pick<ExistingCluster, "dnsCaches" | "dnsPods" | "dnsOnNode" | "apiPorts" | "policyEnforcer">>;
+  Partial<Pick<ExistingCluster, "dnsCaches" | "dnsPods" | "dnsOnNode" | "apiPorts" | "policyEnforcer">> & {
+    readonly login?: object;
+  };
 
 /** A configuration whose secrets are secret outputs, as components expect them. */
 export interface StackConfig extends Omit<WithSecrets<Config>, "controlPlane"> {
@@ -152,7 +155,7 @@ export function writtenValue(key: string): unknown {
 }
 
 function controlPlaneArgs({ controlPlane, images, owner }: WithSecrets<Config>): StackControlPlane {
-  if (controlPlane.mode === "existing") return controlPlane;
+  if (controlPlane.mode === "existing") return withLoginFile(controlPlane, pulumi.getStack());
   const { user, port, bastion } = controlPlane.ssh;
   const references = hostStepReferences(controlPlane, images);
   return {

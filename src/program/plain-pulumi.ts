@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import type { LocalNodes } from "../../components/image/app-image.ts";
-import { isMapping, mapValues, refuse } from "../plan/util/index.ts";
+import { isMapping, mapOf, mapValues, refuse } from "../plan/util/index.ts";
 import { overwriteConfig } from "./load-config.ts";
 import { encryptedPaths, withEncrypted } from "../config/encrypted.ts";
 import { fromHome } from "../config/home-path.ts";
@@ -19,7 +19,8 @@ import { renamedProblem, sectionPrefix } from "../config/stack-keys.ts";
 import { thisMachine, unsupportedReasons } from "../system/machine-facts.ts";
 import { registryRuns } from "../local/cluster-project.ts";
 import * as tools from "../local/tool-clusters.ts";
-import { projectRoot } from "../system/paths.ts";
+import { packageRoot, projectRoot } from "../system/paths.ts";
+import { runProcess } from "../system/process.ts";
 
 type Sections = Readonly<Record<string, unknown>>;
 
@@ -42,6 +43,16 @@ export function preparePlainPulumi(stack: string, directory = projectRoot): void
     const file = join(directory, `Pulumi.${stack}.yaml`);
     mergeBases(file, stack, checkStackFile(file, pulumi.runtime.allConfig()));
   }
+}
+
+/** Writes the kubeconfig of a tenant on another stack's servers, as quorum's commands do before they start Pulumi. */
+export async function logInTenant(stack: string): Promise<void> {
+  const values = pulumi.runtime.allConfig();
+  const { mode, hosts } = mapOf(parseValue(values["quorum:controlPlane"] ?? ""));
+  if (!isPulumiEngine() || runnerOf(values) !== undefined || mode !== "existing" || hosts === undefined) return;
+  const args = [join(packageRoot, "src/cli/launch.js"), "ssh-login", "--stack", stack];
+  const { code, stderr } = await runProcess(process.execPath, args, { cwd: projectRoot });
+  if (code !== 0) throw new Error(stderr.trim());
 }
 
 /**

@@ -18,6 +18,7 @@ import { isPulumiEngine } from "./supervisor.ts";
 import { suspendJobs } from "./suspend-jobs.ts";
 import { useMeasuredRequests } from "./measured-requests.ts";
 import { afterNamespaces } from "./after-namespaces.ts";
+import { yieldToProduction } from "./tenant.ts";
 
 interface TransformationInputs {
   readonly services: CreatedServices;
@@ -38,6 +39,7 @@ export function objectTransformations(
       suspendJobs(Object.keys(config.jobs), keepsJobs(pulumi.runtime.allConfig())),
     isPulumiEngine() && ignoreJobFields,
     config.measuredRequests !== undefined && useMeasuredRequests(config.measuredRequests),
+    yieldToProduction(context),
     // Before the labels, so that no patch can remove those that the stack finds its objects with.
     patches.transform,
     labelObjects(stack, config.owner),

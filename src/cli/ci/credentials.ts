@@ -22,6 +22,8 @@ import { listAccounts, type ListedAccount, removeAccount, writeAccount } from ".
 import { groupsHolder } from "../../operations/access/share-releases.ts";
 import { printJson, printLine } from "../../system/output.ts";
 import { revokeStateCredential } from "../../operations/access/state-credential.ts";
+import { offerOf } from "../../plan/platform/index.ts";
+import { usesClusterRegistry } from "../../plan/images/index.ts";
 
 const waitSeconds = 60;
 const stateHolder = "pulumi";
@@ -114,14 +116,17 @@ async function create(
   { holder, name, role }: Pick<Account, "name" | "role"> & { readonly holder: string },
 ): Promise<void> {
   const { stack, out, group: groups } = run.options;
-  const { platform, controlPlane } = run.stack.config();
+  const config = run.stack.config();
+  const { platform, controlPlane } = config;
+  const { apps, registry } = config.namespaces;
+  const tenant = offerOf(config) && { apps, registry: usesClusterRegistry(config.images) ? registry : undefined };
   const { namespaces, resources } = await reachOf(run, kubectl, role);
   const found = await kubectl.get(
     [systemNamespace, ...(namespaces ?? [])].map((each) => ({ apiVersion: "v1", kind: "Namespace", name: each })),
   );
   if (found.length <= (namespaces?.length ?? 0)) throw undeployed(run);
   const ownsCluster = platform === "owned";
-  const existed = await writeAccount(kubectl, { name, role, groups, namespaces, resources, ownsCluster });
+  const existed = await writeAccount(kubectl, { name, role, groups, namespaces, resources, ownsCluster, tenant });
   if (out === undefined) run.log(`each member of ${list(groups ?? [])} ${describe(role, namespaces)}`);
   else {
     writePrivate(out, await kubeconfigOf(kubectl, name));
@@ -134,6 +139,8 @@ async function create(
         : `give it to ${holder}, who ${path === undefined ? "sets KUBECONFIG to its path" : `saves it as ${path}`}, and delete your copy`,
     );
   }
+  if (role === "deploy" && tenant?.registry !== undefined)
+    run.log("it can also change the images of all stacks in the cluster's registry");
   run.log(`it does not expire; to end it: npx quorum credentials revoke ${holder} --stack ${stack}`);
 }
 

@@ -15,6 +15,7 @@ import { printLine } from "../../system/output.ts";
 import { buildSettings, refuseOtherBuilds } from "../../operations/releases/build-settings.ts";
 import { flagsOf, runQuorum, stacksOf } from "./run-quorum.ts";
 import { requireOutsideRegistry } from "../../plan/images/index.ts";
+import { registryCluster } from "../../config/cluster-registry.ts";
 
 /**
  * `npx quorum deliver STACK…`: `up` of each stack in order. Only the first builds, and not even that with `--images-from`; the others get
@@ -24,9 +25,13 @@ export async function deliver(argv: string[]): Promise<number> {
   const { words, options } = readWords("deliver", argv);
   const stacks = stacksOf("deliver", words);
   // A mistake in the last file must not stop a delivery halfway.
-  const settings = stacks.map((stack) => {
-    const { images } = new Stack({ stack: stackNameOf(stack), allowsTags: true }).config();
-    if (stacks.length > 1) requireOutsideRegistry(images, `sharing the images of stack ${stack}`);
+  const configs = stacks.map((stack) => new Stack({ stack: stackNameOf(stack), allowsTags: true }).config());
+  // The registry in a cluster has neither SBOMs nor signatures.
+  const registries = new Set(configs.map(registryCluster));
+  const isInCluster = registries.size === 1 && !registries.has(undefined);
+  const settings = configs.map(({ images }, index) => {
+    if (stacks.length > 1 && !isInCluster)
+      requireOutsideRegistry(images, `sharing the images of stack ${stacks[index] ?? ""}`);
     return buildSettings(images.builds);
   });
   const [builds = {}] = settings;
@@ -38,7 +43,9 @@ export async function deliver(argv: string[]): Promise<number> {
     for (const [index, stack] of stacks.entries()) {
       const flags = flagsOf({ stack, "images-from": from });
       const verified =
-        from === undefined ? undefined : await runQuorum(["supply-chain", "verify", ...flags], { showsOutput: true });
+        from === undefined || isInCluster
+          ? undefined
+          : await runQuorum(["supply-chain", "verify", ...flags], { showsOutput: true });
       const { code, stdout } =
         verified !== undefined && verified.code !== 0
           ? verified

@@ -9,11 +9,13 @@ import { readCluster, type UnreadFact } from "../../program/cluster/read-cluster
 import { monitoredNamespaces, type ReadApiPath } from "../../program/cluster/scrape-targets.ts";
 import { stackAccess } from "../../engine/kubernetes/cluster-access.ts";
 import { type Options, readOptions } from "../options/options.ts";
-import { loadStack, workspace } from "../../engine/stack-file/load-stack.ts";
+import { loadStack, Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { clusterRecord } from "../../engine/stack-file/read-stack.ts";
 import { type Log, printLine } from "../../system/output.ts";
 import { isForbidden } from "../../system/kubectl-errors.ts";
 import { createRun } from "../create-run.ts";
+import { tenantLogin } from "../../config/tenant.ts";
+import { ensureKubeconfig } from "../../operations/hosts/ensure-kubeconfig.ts";
 
 /** Keys of the stack file that set a recorded property, for clusters that do not show it. */
 const stackKeyOf: Readonly<Record<string, string>> = {
@@ -41,6 +43,10 @@ export async function inspectStack(options: Options, log: Log): Promise<void> {
   const { stack, configFile, context } = options;
   const stackOptions = { stack, configFile, context };
   const config = loadStack(stack, { ...stackOptions, withoutRecord: true });
+  if (tenantLogin(config.controlPlane) !== undefined) {
+    const missing = await ensureKubeconfig(new Stack({ ...stackOptions, withoutRecord: true }));
+    if (missing !== undefined) throw new Error(missing.reason);
+  }
   const file = clusterRecord(workspace, stackOptions);
   const before = readRecord(file);
   const { record, unread, last } = await withCluster(stackAccess(config, workspace, stack), async (kubectl) => {

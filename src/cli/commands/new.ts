@@ -32,12 +32,8 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
   const file = stackFile(workspace, { stack });
   if (existsSync(file) && !isForeignStackFile(file))
     throw new Error(`${file} already exists, and is not overwritten; use another name`);
-  checkServerOptions(options);
   const extended = extendedStack(options);
-  if (extended !== undefined && options.host !== undefined)
-    throw new Error(
-      `--from names the stack ${extended}, but --host needs the app's own files; name its Compose file or Dockerfile`,
-    );
+  checkServerOptions(options, extended !== undefined);
   if (extended !== undefined && existsSync(file))
     throw new Error(
       `${file} already exists, and is not overwritten; move it away, repeat this, and copy its keys into the new file`,
@@ -70,6 +66,7 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
     read,
   });
   for (const line of summaryOf(pathFrom(workspace.root, file), written)) printLine(line);
+  if (written.cluster.login !== undefined) await recordCluster(stack);
   if (options.host !== undefined) await (await import("../init/review-stack.ts")).reviewStack(stack, file, printLine);
   else if (options.local === true)
     printLine(`to create the cluster on this machine and deploy to it, as root: npx quorum start --stack ${stack}`);
@@ -90,7 +87,7 @@ function summaryOf(file: string, { sections, todos, cluster }: Written): string[
     cluster.hasPrometheus === true
       ? "the cluster's Prometheus gets the alerts"
       : "no one is notified of alerts yet; add quorum:monitoring.alertmanager.receivers";
-  const isShared = cluster.controlPlane === undefined && cluster.hasPrometheus !== true;
+  const isShared = (cluster.controlPlane ?? cluster.offer) === undefined && cluster.hasPrometheus !== true;
   return [
     `${file} is written; ${contents.join("; ")}`,
     ...(todos.length === 0 ? [] : [`${count(todos.length, "open decision")}: see the comments with TODO in that file`]),

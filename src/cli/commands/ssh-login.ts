@@ -1,4 +1,4 @@
-import { logIn } from "../../operations/hosts/ensure-kubeconfig.ts";
+import { ensureKubeconfig, logIn } from "../../operations/hosts/ensure-kubeconfig.ts";
 import { readOptions } from "../options/options.ts";
 import { CheckedStack } from "../running/checked-stack.ts";
 import { readUncheckedFiles } from "../running/unchecked-files.ts";
@@ -7,7 +7,8 @@ import { readUncheckedFiles } from "../running/unchecked-files.ts";
 export async function sshLogin(argv: string[]): Promise<number> {
   const options = readOptions("ssh-login", argv);
   const { stack } = new CheckedStack(options, () => undefined).clusterRun(readUncheckedFiles(options));
-  const missing = await logIn(stack);
+  // The program of a tenant also runs this command, and may have an account of CI instead of SSH.
+  const missing = await (stack.config().controlPlane.mode === "existing" ? ensureKubeconfig : logIn)(stack);
   if (missing !== undefined) throw new Error(missing.reason);
   return 0;
 }

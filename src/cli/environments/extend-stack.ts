@@ -18,6 +18,10 @@ import { printLine } from "../../system/output.ts";
 import { type Extension, ownSettings } from "./own-settings.ts";
 import { stillNeeded } from "./still-needed.ts";
 import { stackFile } from "../../config/stack-paths.ts";
+import { offerOf, planOffer } from "../../plan/platform/index.ts";
+import type { TenantLogin } from "../../config/tenant.ts";
+import { parseDomains } from "../../import/stack/domains.ts";
+import { findOffer } from "../../import/stack/cluster-facts.ts";
 
 /**
  * The stack that `--from` names: by its file, or by its name unless that is a path too. Undefined for the files of an app.
@@ -54,11 +58,13 @@ export async function extendStack(
 ): Promise<number> {
   const extended = new Stack({ stack: from });
   const first = { name: from, source: extended.options.source, config: extended.config() };
-  const cluster = await ownCluster(stack, options, findLocal);
+  const given = sameServers(first, options) ?? (await ownCluster(stack, options, findLocal));
+  const cluster =
+    (given.login ?? given.controlPlane) === undefined ? { ...given, offer: await findOffer(given) } : given;
   const neighbors = stackNames(workspace.root)
     .flatMap((name) => attempt(() => loadStack(name)) ?? [])
     .filter((other) => isOn(cluster, other));
-  const extension: Extension = { stack, cluster, first, neighbors };
+  const extension: Extension = { stack, cluster, first, neighbors, domains: parseDomains(options.domain ?? []) };
   const own = ownSettings(extension);
   const [file, base] = [stackFile(workspace, { stack }), basename(first.source.file)];
   const comment = `Stack ${stack} has all settings of ${base}, also later ones, except for these; null removes one.`;
@@ -74,7 +80,12 @@ export async function extendStack(
       cause: error,
     });
   }
-  const where = cluster.isLocal === true ? "the local cluster" : `context ${cluster.context}`;
+  const where =
+    cluster.isLocal === true
+      ? "the local cluster"
+      : cluster.login === undefined
+        ? `context ${cluster.context}`
+        : "the same servers";
   printLine(`${basename(file)} is written: it extends ${base}, for ${where}`);
   for (const line of keepOutOfBuilds(workspace.root, first.source.values["quorum:images"])) printLine(line);
   if (cluster.controlPlane === undefined)
@@ -82,12 +93,44 @@ export async function extendStack(
       printLine(`what the plan depends on in the cluster is not recorded yet: ${(error as Error).message}`);
     });
   if (needs.length > 0) printLine(`${stack} still needs:\n${indent(needs.join("\n"))}`);
+  if (cluster.login !== undefined && cluster.offer !== undefined && offerOf(loadStack(stack)) === undefined)
+    printLine(
+      `first prepare the servers for further stacks: npx quorum up --stack ${cluster.offer.stack}, and then npx quorum inspect --stack ${stack}`,
+    );
   printLine(
     cluster.controlPlane === undefined
       ? `to deploy it: npx quorum up --stack ${stack}`
       : `to create the cluster on this machine and deploy to it, as root: npx quorum start --stack ${stack}`,
   );
   return 0;
+}
+
+/** The servers of the first stack, whose login the new one inherits; undefined if it has none, or the options name another cluster. */
+function sameServers(
+  { name, config }: Extension["first"],
+  { host = [], context: given, local, registry }: Options,
+): ClusterChoice | undefined {
+  const { controlPlane } = config;
+  const [login, context] =
+    controlPlane.mode === "existing"
+      ? [controlPlane.login, controlPlane.context]
+      : [controlPlane.local ? undefined : controlPlane, `kubernetes-admin@${controlPlane.clusterName}`];
+  const addresses = Object.values<TenantLogin["hosts"][string]>(login?.hosts ?? {}).flatMap(
+    ({ address, sshAddress }) => [address, sshAddress],
+  );
+  if (!host.every((typed) => addresses.includes(typed.replace(/^.*@|:\d+$/g, ""))))
+    throw new Error(
+      `--from names the stack ${name}, but --host needs the app's own files; name its Compose file or Dockerfile${login === undefined ? "" : `, or remove --host to share the servers of ${name}`}`,
+    );
+  if (login === undefined || local === true || (given ?? context) !== context) return undefined;
+  const offer = planOffer(config, name) ?? offerOf(config);
+  if (offer !== undefined) return { context, login, offer, registry };
+  if (given !== undefined) return undefined;
+  throw new Error(
+    config.platform === "owned"
+      ? `stack ${name} has quorum:edition ${config.edition}, but sharing its servers needs 4; raise it (docs/upgrading.md#editions), or name another cluster with --context`
+      : `the cluster of stack ${name} is not recorded yet; run npx quorum inspect --stack ${name}`,
+  );
 }
 
 /** The cluster that the options name. There is no default, as the current context is usually that of the first stack. */

@@ -15,9 +15,11 @@ import { isToolContext } from "../../local/tool-clusters.ts";
 import { sharesAddresses } from "../../plan/cluster/index.ts";
 import { alertSilence } from "../../plan/monitoring/rules/index.ts";
 import { platformProblems } from "../../plan/platform/index.ts";
-import { isMapping, listOf, mapOf, present, type Problem, stringsIn, valueAt } from "../../plan/util/index.ts";
+import { isMapping, list, listOf, mapOf, present, type Problem, stringsIn, valueAt } from "../../plan/util/index.ts";
 import { secretsInSections } from "../../operations/records/secret-keys.ts";
 import { usesClusterRegistry } from "../../plan/images/index.ts";
+import type { Domain } from "../../import/stack/domains.ts";
+import { tenantSections } from "../../import/stack/tenant-sections.ts";
 
 type Sections = Readonly<Record<string, unknown>>;
 
@@ -28,6 +30,8 @@ export interface Extension {
   readonly first: { readonly name: string; readonly source: StackSource; readonly config: Config };
   /** The project's stacks on the same cluster. */
   readonly neighbors: readonly Config[];
+  /** The values of `--domain`. @default the hostnames are derived from those of the first stack */
+  readonly domains?: readonly Domain[];
 }
 
 /** The settings in which a new stack differs from the one that it extends. */
@@ -95,7 +99,7 @@ export function ownSettings(extension: Extension): OwnSettings {
   const named = cluster.controlPlane === undefined && { mode: "existing", context: cluster.context };
   const others = Object.fromEntries(entries.filter(([key]) => !key.startsWith("quorum:")));
   return {
-    sections: { controlPlane: { ...named, ...mapOf(controlPlane) }, ...patch },
+    sections: { controlPlane: { ...named, ...(cluster.login === undefined && mapOf(controlPlane)) }, ...patch },
     others: mapOf(mapSecrets(others, "", () => ({ secure: "unset" }))),
     hostnames,
     clusterWide,
@@ -124,7 +128,7 @@ function mergePatchOf(from: unknown, to: unknown): unknown {
  * @returns the keys that are dropped
  */
 function setCluster(draft: Draft, { cluster, first: { config }, neighbors }: Extension): string[] {
-  const { context, kubeconfig, controlPlane } = cluster;
+  const { context, kubeconfig, controlPlane, offer } = cluster;
   if (controlPlane !== undefined) {
     if (!isLocal(config.controlPlane)) draft.set(["controlPlane"], controlPlane);
     draft.set(["controlPlane", "clusterName"], valueAt(controlPlane, ["clusterName"]));
@@ -137,9 +141,10 @@ function setCluster(draft: Draft, { cluster, first: { config }, neighbors }: Ext
   const written = [...ofOwner, "loadBalancer", "ingress.acme"].filter(
     (key) => key !== "controlPlane.mode" && draft.get(...key.split(".")) !== undefined,
   );
-  if (neighbors.length === 0 && written.length > 0) return [];
+  const isAlone = neighbors.length === 0 && offer === undefined;
+  if (isAlone && written.length > 0) return [];
   draft.set(["platform"], "shared");
-  if (neighbors.length === 0) return [];
+  if (isAlone) return [];
   for (const key of written) draft.set(key.split("."), key === "mesh.mode" ? "existing" : undefined);
   if (written.includes("ingress.controller")) draft.set(["ingress"], undefined);
   if (written.includes("mesh.mode")) for (const part of ["istiod", "kiali"]) draft.set(["mesh", part], undefined);
@@ -149,14 +154,18 @@ function setCluster(draft: Draft, { cluster, first: { config }, neighbors }: Ext
     ),
   );
   for (const path of entries) draft.set(path, undefined);
-  return [...written, ...entries.map((path) => path.join("."))].map((key) => `quorum:${key}`);
+  const tenant = offer === undefined ? {} : tenantSections(offer);
+  Object.assign(draft.sections, mergeLayers([draft.sections, tenant]));
+  const lacking = written.filter((key) => offer === undefined || !Object.hasOwn(offer, key.split(".")[0] ?? ""));
+  return [...lacking, ...entries.map((path) => path.join("."))].map((key) => `quorum:${key}`);
 }
 
 /** Nodes of another cluster cannot pull from a registry on this machine. */
 function setImages(draft: Draft, { cluster, first: { config } }: Extension): void {
   const isHere = (host: unknown): boolean => /^(localhost|127\.0\.0\.1)(:|\/|$)/.test(String(host));
   const { registry, mirror, digests } = config.images;
-  const needsRegistry = Object.keys(config.images.builds).length > 0 && !isToolContext(cluster.context);
+  const needsRegistry =
+    Object.keys(config.images.builds).length > 0 && !isToolContext(cluster.context) && cluster.login === undefined;
   if (cluster.registry !== undefined) draft.set(["images", "registry"], cluster.registry);
   else if ((isHere(registry) || usesClusterRegistry(config.images)) && needsRegistry)
     draft.set(["images", "registry"], placeholderRegistry);
@@ -193,6 +202,7 @@ const hostnameKey =
 /** `dev.example.com` becomes `prod.example.com`, and so does `example.com`. @returns the new hostnames */
 function setHostnames(draft: Draft, extension: Extension): string[] {
   const [before, after] = [labelOf(extension.first.name), labelOf(extension.stack)];
+  const given = setDomains(draft, extension);
   const shared = stringsIn(draft.sections).filter(
     ({ path }) => hostnameKey.test(path.join(".")) && isShared(draft, extension, path),
   );
@@ -203,7 +213,35 @@ function setHostnames(draft: Draft, extension: Extension): string[] {
     draft.set(path, hostname);
     return hostname;
   });
-  return [...new Set(hostnames)];
+  return [...new Set([...given, ...hostnames])];
+}
+
+/** Replaces the hostnames of the services that get a value of `--domain`. @returns these values */
+function setDomains(draft: Draft, { domains = [], first }: Extension): string[] {
+  const written = stringsIn(draft.sections).filter(
+    ({ path }) => path[0] === "services" && path[2] === "ingress" && hostnameKey.test(path.join(".")),
+  );
+  const served = Map.groupBy(written, ({ path }) => path[1] ?? "");
+  const names = [...served.keys()];
+  // Services that differ only in their paths stay on one hostname.
+  const isClear = new Set([...served.values()].map(([item]) => item?.text)).size === 1;
+  for (const { service, hostname } of domains) {
+    if (written.some(({ text }) => text === hostname))
+      throw new Error(`--domain is ${hostname}, but stack ${first.name} serves that name; use another`);
+    if (service === undefined ? isClear : served.has(service)) continue;
+    throw new Error(
+      names.length === 0
+        ? `--domain is ${hostname}, but no service of stack ${first.name} has a hostname to replace; remove --domain, and add ingress to a service in the new file`
+        : `--domain is ${service === undefined ? "" : `${service}=`}${hostname}, but it must name ${list(names, "or")}, as in --domain ${names[0] ?? ""}=${hostname}`,
+    );
+  }
+  for (const [name, [item]] of served) {
+    const own = domains.filter(({ service = name }) => service === name).map(({ hostname }) => hostname);
+    if (item === undefined || own.length === 0) continue;
+    const value = own.length === 1 ? own[0] : own;
+    draft.set(item.path.slice(0, 4), item.path.length === 3 ? { hostname: value } : value);
+  }
+  return domains.map(({ hostname }) => hostname);
 }
 
 /** Load balancers lose their fixed addresses. Those of services move to free ports if the cluster has one address for all. */

@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { notedOwner, ownerKey } from "../../config/owner-note.ts";
 import { type Config, parseConfig } from "../../config/parse.ts";
 import { newestEdition } from "../../config/schema/editions.ts";
-import { Ssh, SshLoginError } from "../../engine/hosts/ssh.ts";
+import { type HostAddress, Ssh, SshLoginError } from "../../engine/hosts/ssh.ts";
 import { rememberRoutes, type SshRoute } from "../../engine/hosts/ssh-routes.ts";
 import { readProjectFile } from "../../program/project/entry-point.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { type ClusterChoice, withCluster } from "../../import/stack/cluster-choice.ts";
-import { parseDomains } from "../../import/stack/domains.ts";
+import { type Domain, parseDomains } from "../../import/stack/domains.ts";
 import { type Server, serversSection } from "../../import/stack/servers.ts";
 import { planControlPlane } from "../../plan/control-plane/index.ts";
 import { InputError, oneProblem, type Problem, problemAt, refuse, valueAt } from "../../plan/util/index.ts";
@@ -21,12 +21,17 @@ import { hostNeeds, refuseUnfitHosts } from "../../operations/hosts/prepare-host
 import type { Options } from "../options/options.ts";
 import type { Log } from "../../system/output.ts";
 import { type SshTarget, sshTarget } from "./ssh-target.ts";
+import { type Offer, stackTitle } from "../../plan/platform/index.ts";
+import { parseOffer } from "../../program/cluster/read-offer.ts";
+import { loginHosts } from "../../config/tenant.ts";
+import { runOn } from "../../operations/hosts/run-operation.ts";
+import { offerScript } from "../../plan/control-plane/steps/index.ts";
 
 const architectures: Readonly<Record<string, Server["architecture"]>> = { x86_64: "amd64", aarch64: "arm64" };
 
 /** @throws if `--host` or `--domain` does not go with the other options */
-export function checkServerOptions({ host, domain, context, local }: Options): void {
-  if (host === undefined && domain !== undefined)
+export function checkServerOptions({ host, domain, context, local }: Options, extendsStack = false): void {
+  if (host === undefined && domain !== undefined && !extendsStack)
     throw new Error("--domain is for a stack on your own servers; add --host USER@ADDRESS, or remove it");
   if (host !== undefined && (context ?? local) !== undefined)
     throw new Error("--host creates a cluster on that server; remove it, or --context and --local");
@@ -34,7 +39,7 @@ export function checkServerOptions({ host, domain, context, local }: Options): v
 }
 
 /**
- * Reads the servers of `--host`, and runs the checks of `up` on them. Changes nothing there.
+ * Reads the servers of `--host`, and runs the checks of `up` on them, unless they have an owner that takes tenants. Changes nothing there.
  *
  * @throws with each server that refuses the login, or cannot be part of the cluster
  */
@@ -60,16 +65,61 @@ export async function readServers(
   const servers = found.flatMap((result) => (Array.isArray(result) ? [] : [result]));
   const section = serversSection(`${String(readProjectFile(workspace).name)}-${stack}`, servers);
   const platforms = [...new Set(servers.map(({ architecture }) => `linux/${architecture}`))];
+  const written = valueAt(readProjectFile(workspace), ["config", ownerKey]);
+  const owner = typeof written === "string" ? written : notedOwner(workspace.root);
+  const owned = servers.find(({ cluster }) => cluster !== undefined)?.cluster;
+  if (owned !== undefined && (owned.offer.stack !== stack || owned.offer.owner !== owner)) {
+    refuseUnfitOwner(owned, servers, domains);
+    log(`stack ${stack} shares the cluster of ${stackTitle(owned.offer)}`);
+    const login = { ssh: valueAt(section, ["ssh"]), hosts: loginHosts(valueAt(section, ["hosts"])) };
+    return {
+      ...owned,
+      login,
+      registry,
+      hasRegistry: (registry ?? owned.offer.registry) !== undefined,
+      platforms,
+      domains,
+    };
+  }
   const choice = { context: "", controlPlane: section, registry, hasRegistry: true, platforms, domains };
   const config = parseChoice(stack, choice, host);
   const { controlPlane } = config;
   if (controlPlane.mode !== "kubeadm") return choice;
-  const written = valueAt(readProjectFile(workspace), ["config", ownerKey]);
-  const owner = typeof written === "string" ? written : notedOwner(workspace.root);
   await refuseOtherStacks(controlPlane, { name: stack, owner }, true);
   const needs = { ...hostNeeds(config), isNewStack: true };
   await refuseUnfitHosts({ workspace, controlPlane, log }, planControlPlane(controlPlane), needs);
   return choice;
+}
+
+/** A cluster whose owner takes tenants. */
+interface OwnedCluster {
+  readonly context: string;
+  readonly offer: Offer;
+}
+
+type FoundServer = Server & { readonly cluster: OwnedCluster | undefined };
+
+function refuseUnfitOwner(
+  { context, offer }: OwnedCluster,
+  servers: readonly FoundServer[],
+  [domain]: readonly Domain[],
+): void {
+  const other = servers.find(({ cluster }) => cluster?.context !== context);
+  if (other !== undefined)
+    throw new Error(
+      `--host has a server of ${stackTitle(offer)}, but ${other.reachedAt} is none of its control-plane hosts; remove one of them`,
+    );
+  if (domain !== undefined && offer.ingress?.issuer === undefined)
+    throw new Error(
+      `--domain is ${domain.hostname}, but ${stackTitle(offer)}, which owns this server, issues no certificates; add quorum:ingress with controller: traefik and acme there, or remove --domain`,
+    );
+}
+
+async function readOwner(ssh: Ssh, login: HostAddress): Promise<OwnedCluster | undefined> {
+  const { code, stdout } = await runOn(ssh, login, offerScript());
+  const [context = "", ...object] = stdout.split("\n");
+  const offer = code === 0 ? parseOffer(object.join("\n")) : undefined;
+  return offer && { context, offer };
 }
 
 /** @throws with the problems as those of `--host`, as there is no stack file in which to fix them */
@@ -100,7 +150,7 @@ function routesTo(address: string, { alias, login }: SshTarget): SshRoute[] {
   return isSame ? [{ alias }] : [{ alias }, { alias, hostName: login.host }];
 }
 
-async function readServer(ssh: Ssh, typed: string, target: SshTarget): Promise<Server | Problem[]> {
+async function readServer(ssh: Ssh, typed: string, target: SshTarget): Promise<FoundServer | Problem[]> {
   const { login } = target;
   const problem = (rule: string, fix: string): Problem[] => oneProblem("--host", { value: typed, rule, fix });
   try {
@@ -118,7 +168,7 @@ async function readServer(ssh: Ssh, typed: string, target: SshTarget): Promise<S
     const isShared = isIPv4(address) || (login.bastion !== undefined && !isIPv6(address));
     const reachedAt = isShared ? address : (addresses[0] ?? address);
     rememberRoutes(workspace, reachedAt, routesTo(reachedAt, target));
-    return { ...size, login, reachedAt, architecture, addresses, hostKey };
+    return { ...size, login, reachedAt, architecture, addresses, hostKey, cluster: await readOwner(ssh, login) };
   } catch (error) {
     if (!(error instanceof SshLoginError)) throw error;
     const { rule, optionFix = "start the server and its sshd, or correct the address" } = error.details;

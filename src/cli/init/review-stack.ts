@@ -1,5 +1,5 @@
 import { appendFileSync } from "node:fs";
-import { refusals } from "../../../policy/check-policy.ts";
+import { isProduction, refusals } from "../../../policy/check-policy.ts";
 import { violationLine } from "../../../policy/format.ts";
 import type { Config } from "../../config/parse.ts";
 import { evaluateRender } from "../../engine/session/enforce-policy.ts";
@@ -11,6 +11,7 @@ import { Interrupted } from "../../system/errors.ts";
 import { pause } from "../../system/process.ts";
 import { capacityOf, reportCapacity } from "../../operations/deploy/check-capacity.ts";
 import type { Log } from "../../system/output.ts";
+import { offerOf } from "../../plan/platform/index.ts";
 
 /**
  * Checks a new stack on own servers as `up` will, and prints what its owner does next.
@@ -74,6 +75,9 @@ function nextSteps(stack: string, config: Config): string[] {
       (address) =>
         `warning: Let's Encrypt cannot reach the private address ${address}; if a public one leads to it, use that in the record, and add it to the host's addresses`,
     ),
+    ...(offerOf(config) !== undefined && !isProduction(stack)
+      ? ["its pods yield to production, as its name does not start with prod"]
+      : []),
     `to deploy it: npx quorum up --stack ${stack}`,
     "the next two steps, in node_modules/quorum/docs/guides/rented-servers.md:",
     "  1. backups: the data of a lost server is lost too; add quorum:backup, and backup: true to each volume",

@@ -59,7 +59,7 @@ export class CheckedStack {
   }
 
   #withOnlyCluster(files: UncheckedFiles): Run {
-    const keys = ["quorum:controlPlane", "quorum:owner", "quorum:edition", "quorum:ephemeral"];
+    const keys = ["quorum:controlPlane", "quorum:platform", "quorum:owner", "quorum:edition", "quorum:ephemeral"];
     const values = {
       ...present(Object.fromEntries(keys.map((key) => [key, files.values[key]]))),
       // The default monitoring is not valid without a receiver.

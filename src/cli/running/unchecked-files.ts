@@ -82,6 +82,10 @@ export function plainLocation(files: UncheckedFiles, options: Options): StackLoc
   const record = existsSync(path) ? attempt(() => mapOf(parseYaml(readTextFile(path), path))) : {};
   const clusterId = record?.["id"];
   if (record === undefined || !isOptionalText(clusterId)) return undefined;
+  if (section["hosts"] !== undefined) {
+    const file = currentKubeconfig(section, options.stack, owner);
+    return file === undefined ? undefined : { access: { context, kubeconfig: file }, owner, clusterId };
+  }
   linkKubeconfig(kubeconfig);
   return { access: { context, kubeconfig: kubeconfig && fromHome(kubeconfig) }, owner, clusterId };
 }

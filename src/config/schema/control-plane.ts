@@ -124,6 +124,39 @@ const balancer = z.discriminatedUnion(
   variantError("kind", ["given", "haproxy", "kube-vip"]),
 );
 
+const ssh = mapping({
+  user: text("a user name", "root", /^\w[\w.-]*$/, 32)
+    .default("root")
+    .describe("User on the hosts. Users other than root need sudo without a password."),
+  port: integer(1, 65535, 22).default(22).describe("SSH port of the hosts."),
+  privateKeyFile: text("a private key file", "~/.ssh/id_ed25519", localName)
+    .optional()
+    .describe("File with the private key, instead of privateKey or agent."),
+  privateKey: z
+    .string({ error: "a secret; set it with `pulumi config set --secret --path`" })
+    .min(1)
+    .optional()
+    .describe("The private key itself, encrypted."),
+  agent: flag()
+    .optional()
+    .describe(
+      "Whether to use the keys of your SSH agent and your SSH configuration instead, such as keys with a passphrase. Default: false.",
+    ),
+  bastion: mapping({
+    host: sshHost.describe("Address of the bastion."),
+    port: integer(1, 65535, 22).default(22).describe("SSH port of the bastion."),
+    user: text("a user name", "jump", /^\w[\w.-]*$/, 32)
+      .optional()
+      .describe("User on the bastion. Default: ssh.user."),
+    hostKey: hostKey.describe("Public SSH host key of the bastion, as for hosts."),
+  })
+    .optional()
+    .describe("Jump host for all connections, with the same key."),
+});
+
+const { address: ownAddress, sshAddress, hostKey: ownKey } = host.shape;
+const loginHost = mapping({ address: ownAddress, sshAddress, hostKey: ownKey });
+
 const hostPort = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?:([1-9]\d{0,4})$/;
 
 const kubernetesVersion = text("a full version without v", "1.37.2", /^\d+\.\d+\.\d+$/);
@@ -170,6 +203,12 @@ export const controlPlaneSchema = z.discriminatedUnion(
         .optional()
         .describe("Ports of the API servers besides 443 and 6443, for NetworkPolicies. Default: as recorded."),
       policyEnforcer,
+      hosts: named(label("a host name", "server-1"), loginHost, "hosts, by name")
+        .optional()
+        .describe(
+          "Control-plane hosts of a cluster that another stack has created. quorum then logs in over SSH, and needs no kubeconfig; see [docs/guides/shared-server.md](docs/guides/shared-server.md). Default: none.",
+        ),
+      ssh: ssh.optional().describe("SSH access to `hosts`."),
     }),
     mapping({
       mode: z.literal("kubeadm").describe("A new cluster that kubeadm creates on hosts."),
@@ -236,35 +275,7 @@ export const controlPlaneSchema = z.discriminatedUnion(
           "Address of the API server for nodes and clients. Default: the stack's load balancer, or with the plugin wireguard a name in each host's /etc/hosts. Otherwise required with several control-plane hosts.",
         ),
       balancer: balancer.default({ kind: "given" }).describe("Load balancer in front of the API servers."),
-      ssh: mapping({
-        user: text("a user name", "root", /^\w[\w.-]*$/, 32)
-          .default("root")
-          .describe("User on the hosts. Users other than root need sudo without a password."),
-        port: integer(1, 65535, 22).default(22).describe("SSH port of the hosts."),
-        privateKeyFile: text("a private key file", "~/.ssh/id_ed25519", localName)
-          .optional()
-          .describe("File with the private key, instead of privateKey or agent."),
-        privateKey: z
-          .string({ error: "a secret; set it with `pulumi config set --secret --path`" })
-          .min(1)
-          .optional()
-          .describe("The private key itself, encrypted."),
-        agent: flag()
-          .optional()
-          .describe(
-            "Whether to use the keys of your SSH agent and your SSH configuration instead, such as keys with a passphrase. Default: false.",
-          ),
-        bastion: mapping({
-          host: sshHost.describe("Address of the bastion."),
-          port: integer(1, 65535, 22).default(22).describe("SSH port of the bastion."),
-          user: text("a user name", "jump", /^\w[\w.-]*$/, 32)
-            .optional()
-            .describe("User on the bastion. Default: ssh.user."),
-          hostKey: hostKey.describe("Public SSH host key of the bastion, as for hosts."),
-        })
-          .optional()
-          .describe("Jump host for all connections, with the same key."),
-      }).describe("SSH access to the hosts."),
+      ssh: ssh.describe("SSH access to the hosts."),
       policyEnforcer,
       network: mapping({
         podSubnet: subnet("10.244.0.0/16").default("10.244.0.0/16").describe("CIDR range of all pods."),

@@ -11,6 +11,7 @@ import { type Cause, type ServiceNamespaces, settingOf, subjectOf } from "./caus
 import { diagnose, type Diagnosis, diagnosisOf, linesOf } from "./diagnose.ts";
 import { Evidence } from "./evidence.ts";
 import { probeSeconds } from "./probes.ts";
+import { preemptForJobs } from "../kubernetes/preempt.ts";
 
 /** How long a pod can be stuck before its rollout has failed. */
 const stuckSeconds = 30;
@@ -87,8 +88,9 @@ export class RolloutWatch {
     const progressing = workloads.filter(
       ({ kind }, index) => servingKinds.has(kind) && !found[index]?.causes.some(isFailure),
     );
+    const news = await preemptForJobs(this.#kubectl, pods);
     const now = performance.now();
-    const state = { diagnoses: [] as Diagnosis[], news: [] as string[], stuck: [] as KubeObject[], pods };
+    const state = { diagnoses: [] as Diagnosis[], news, stuck: [] as KubeObject[], pods };
     for (const [index, workload] of workloads.entries()) {
       const { name } = subjectOf(workload, this.#services);
       const causes = [...(found[index]?.causes ?? []), ...this.#deadlineCause(workload, pods)];

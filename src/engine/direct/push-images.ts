@@ -22,13 +22,13 @@ export async function pushImages(
   if (namespace === undefined) return undefined;
   const push = async (): Promise<undefined> => {
     using connection = await RegistryConnection.open(kubectl, namespace, registryStartSeconds);
-    for (const { image } of unpushed) await connection.push(image, log);
+    for (const { path, image } of unpushed) await connection.push(path, image, log);
   };
   const registry = plan.changes.find(
     ({ object: { kind, metadata } }) =>
       kind === "StatefulSet" && metadata.namespace === namespace && metadata.name === clusterRegistry.name,
   );
-  // `--target` may leave the registry out of the plan.
+  // The registry may be another stack's, or not among the targets.
   if (registry === undefined) return push();
   const { live, desired } = registry;
   if (live !== undefined && pendingOf([live]).length === 0) return push();

@@ -13,6 +13,7 @@ import { reportTask } from "../../system/progress.ts";
 import { isForbidden, type Kubectl } from "../kubernetes/kubectl.ts";
 import { statusOf } from "../kubernetes/live-fields.ts";
 import { getOne, getPermitted } from "../kubernetes/read-objects.ts";
+import { heldLeases, Lease, leaseName } from "../inventory/lease.ts";
 
 /** Where a clone keeps the image that it has last built for a stack's cluster. The directory has the name of the build. */
 export const imageDirectory = ({ stateDir }: Workspace, stack: string, build: string): string =>
@@ -26,6 +27,9 @@ export const lostRegistryFix =
 
 /** A registry lists only tags, and a content tag moves if the same files are built again. So each image also has its digest as a tag. */
 const digestTag = "digest-";
+
+/** Stands for a stack in the Lease of a garbage collection. */
+const collection = "registry.garbage-collection";
 
 /** An image in the cluster's registry. */
 export interface ListedImage {
@@ -71,20 +75,21 @@ export class RegistryConnection implements Disposable {
     this.#forward[Symbol.dispose]();
   }
 
-  /** The digest of a build's image with this tag or digest; undefined if the registry does not have it. */
-  async find(build: string, reference: string): Promise<string | undefined> {
-    const found = await this.#repository(pathOf(build)).find(reference);
+  /** The digest of a repository's image with this tag or digest; undefined if the registry does not have it. */
+  async find(path: string, reference: string): Promise<string | undefined> {
+    const found = await this.#repository(path).find(reference);
     return found.state === "found" ? found.digest : undefined;
   }
 
   /** Sends the layers that no image of the registry has. */
-  async push(image: StoredImage, log: (line: string) => void): Promise<void> {
+  async push(path: string, image: StoredImage, log: (line: string) => void): Promise<void> {
     const { directory, manifest, digest, tag } = image;
     const build = basename(directory);
     const task = { name: `push of ${build}` };
-    const repository = this.#repository(pathOf(build));
+    const repository = this.#repository(path);
     const sent = { layers: 0, bytes: 0 };
     try {
+      await this.#awaitCollection();
       const all = await listRepositories(this.#host);
       for (const [index, blob] of blobsOf(image).entries()) {
         reportTask({ ...task, state: "running", text: `${index} of ${count(manifest.layers.length, "layer")}` });
@@ -111,6 +116,23 @@ export class RegistryConnection implements Disposable {
     await this.#replaceWaitingPods(digest);
   }
 
+  /** Adds an image of another stack to a repository, where that stack cannot delete it. @returns false if no stack has it */
+  async copy(path: string, digest: string): Promise<boolean> {
+    await this.#awaitCollection();
+    const source = (await this.list()).find((image) => image.digest === digest)?.path;
+    const found = source === undefined ? undefined : await this.#repository(source).manifest(digest);
+    if (source === undefined || found === undefined) return false;
+    const { layers = [], config = [] } = found.manifest;
+    for (const blob of layers.concat(config)) await this.#repository(path).mount(blob, [source]);
+    await this.#repository(path).putFound(found, digest.replace("sha256:", digestTag));
+    return true;
+  }
+
+  /** A writer holds the Lease of its stack, so no collection starts after this. */
+  async #awaitCollection(): Promise<void> {
+    while ((await heldLeases(this.#kubectl)).includes(leaseName(collection))) await pause(1000);
+  }
+
   /** After a failed pull, a kubelet waits up to five minutes before it tries again. */
   async #replaceWaitingPods(digest: string): Promise<void> {
     const pending = await getPermitted(this.#kubectl, ["pods", "-A", "--field-selector", "status.phase=Pending"]);
@@ -127,7 +149,7 @@ export class RegistryConnection implements Disposable {
     }
   }
 
-  /** All images, also those of builds that the stack no longer has. */
+  /** All images, also those of other stacks, and of builds that the stack no longer has. */
   async list(): Promise<ListedImage[]> {
     const images: ListedImage[] = [];
     for (const path of await listRepositories(this.#host))
@@ -136,12 +158,20 @@ export class RegistryConnection implements Disposable {
     return images;
   }
 
-  /** Deletes images, and the layers that only they have. The caller must hold the stack's Lease, as a running push would lose its layers. */
-  async delete(images: readonly ListedImage[]): Promise<void> {
+  /**
+   * Deletes images, and the layers that only they have. The caller must hold the stack's Lease.
+   *
+   * @returns false, and deletes nothing, while another stack is deployed, whose push would lose its layers
+   */
+  async delete(images: readonly ListedImage[]): Promise<boolean> {
+    if ((await heldLeases(this.#kubectl)).length > 1) return false;
+    await using _lease = await Lease.acquire(this.#kubectl, collection);
+    if ((await heldLeases(this.#kubectl)).length > 2) return false;
     for (const { path, digest } of images) await this.#repository(path).deleteManifest(digest);
     const command = ["registry", "garbage-collect", registryConfigFile];
     const { code, stderr } = await this.#kubectl.exec(["-n", this.#namespace, clusterRegistry.pod, "--", ...command]);
     if (code !== 0) throw new Error(`the registry's garbage collection failed: ${lastLines(stderr, 1).join("")}`);
+    return true;
   }
 
   /** The registry ignores credentials. Without any, Docker's credential helper would be asked. */
@@ -150,4 +180,6 @@ export class RegistryConnection implements Disposable {
   }
 }
 
-const pathOf = (build: string): string => `${basename(ownRepository(clusterRegistry.host))}/${build}`;
+/** The repository of a stack's build in that registry. */
+export const repositoryPath = ({ registry }: { readonly registry: string }, build: string): string =>
+  `${ownRepository(registry)}/${build}`.slice(clusterRegistry.host.length + 1);

@@ -52,7 +52,7 @@ export interface ImageResult {
   /** Why the registry did not respond at preview. */
   readonly fault?: string | undefined;
   /** What the caller has yet to push, and the namespace of the cluster's registry. */
-  readonly unpushed?: { readonly image: StoredImage; readonly namespace: string };
+  readonly unpushed?: { readonly image: StoredImage; readonly namespace: string; readonly path: string };
 }
 
 /**
@@ -119,7 +119,7 @@ export class ImageProvider {
   /** Takes the image of these files from the cluster's registry, or else from an earlier build of this clone, or else builds it. */
   async #keepInCluster(resource: ImageResource, job: ImageJob, namespace: string): Promise<Outcome> {
     const { workspace, preview, defersPush = false, log } = this.#settings;
-    const [stack, build] = [job.reference.tag, basename(job.reference.repository)];
+    const { tag: stack, repository: path } = job.reference;
     const access = { kubeconfig: kubeconfigFile(workspace, stack) };
     const connect = async (waitSeconds: number): Promise<RegistryConnection> => {
       const kubectl = new Kubectl({ path: await toolPath("kubectl"), access, cacheDir: kubeCache(workspace) });
@@ -127,21 +127,21 @@ export class ImageProvider {
     };
     try {
       using registry = existsSync(access.kubeconfig) ? await connect(0) : undefined;
-      const digest = await registry?.find(build, job.contextTag);
+      const digest = await registry?.find(path, job.contextTag);
       if (digest !== undefined) return this.#outcome(resource, byDigest(job, digest), false);
     } catch (error) {
       // This run may create or repair the registry. If not, the push reports the cause.
       if (error instanceof Interrupted) throw error;
     }
-    const directory = imageDirectory(workspace, stack, build);
+    const directory = imageDirectory(workspace, stack, basename(path));
     const last = readStoredImage(directory);
     const stored = last?.tag === job.contextTag ? last : undefined;
     if (preview) return this.#outcome(resource, stored && byDigest(job, stored.digest), true);
     const image = stored ?? (await buildAndStore(job, this.#settings, directory));
     if (defersPush)
-      return this.#outcome(resource, byDigest(job, image.digest), true, { unpushed: { image, namespace } });
+      return this.#outcome(resource, byDigest(job, image.digest), true, { unpushed: { image, namespace, path } });
     using registry = await connect(registryStartSeconds);
-    await registry.push(image, log);
+    await registry.push(path, image, log);
     return this.#outcome(resource, byDigest(job, image.digest), true);
   }
 

@@ -4,7 +4,7 @@ import { parseJson } from "../../plan/util/index.ts";
 import { machineToken, runIdentity, runIsDead } from "../../system/lock.ts";
 import { hasReason, type Kubectl, type KubectlCall, KubectlError } from "../kubernetes/kubectl.ts";
 import { inventoryIdentity, systemNamespace, systemNamespaceObject } from "./inventory.ts";
-import { getOne } from "../kubernetes/read-objects.ts";
+import { getOne, getPermitted } from "../kubernetes/read-objects.ts";
 
 const durationSeconds = 30;
 const renewMilliseconds = 10_000;
@@ -29,6 +29,12 @@ export function isFree({ metadata, spec }: LeaseObject, now: number): boolean {
   if (spec.holderIdentity === undefined || spec.holderIdentity === "" || spec.renewTime === undefined) return true;
   const ends = Date.parse(spec.renewTime) + (spec.leaseDurationSeconds ?? durationSeconds) * 1000;
   return ends < now || runIsDead(spec.holderIdentity, metadata.annotations?.[machineAnnotation]);
+}
+
+/** The names of the Leases that runs of any stack now hold. */
+export async function heldLeases(kubectl: Kubectl): Promise<string[]> {
+  const all = (await getPermitted<LeaseObject>(kubectl, ["leases", "-n", systemNamespace])) ?? [];
+  return all.flatMap((lease) => (isFree(lease, Date.now()) ? [] : (lease.metadata.name ?? [])));
 }
 
 /** A Lease in the cluster that prevents concurrent runs of a stack from any machine. */

@@ -36,10 +36,12 @@ export function ownKubeconfig(workspace: Workspace, stack: string, { controlPlan
   opened.add(file);
   const text = existsSync(file) ? readFileSync(file, "utf8") : "";
   const server = internalServerOf(text);
-  if (server === undefined || controlPlane.mode !== "kubeadm") return file;
-  const servers = Object.values(controlPlane.hosts)
-    .filter(({ role }) => role === "control-plane")
-    .map(({ address, sshAddress = address }) => sshAddress);
+  const hosts =
+    controlPlane.mode === "kubeadm"
+      ? Object.values(controlPlane.hosts).filter(({ role }) => role === "control-plane")
+      : Object.values(controlPlane.login?.hosts ?? {});
+  if (server === undefined || hosts.length === 0) return file;
+  const servers = hosts.map(({ address, sshAddress = address }) => sshAddress);
   const listed = withServers(text, servers);
   // If the only server is another machine, it has another cluster, whose kubeconfig is then fetched as in a new clone.
   if (!isInUse && servers.length === 1 && servers[0] !== server && readCiKubeconfig(file, stack, owner) === undefined)
@@ -55,6 +57,7 @@ export const kubeCache = ({ stateDir }: Workspace): string => join(stateDir, "ku
 export function stackAccess(config: Config, workspace: Workspace, stack: string): KubectlTarget {
   const { controlPlane } = config;
   if (controlPlane.mode === "kubeadm") return { kubeconfig: ownKubeconfig(workspace, stack, config) };
-  const { context, kubeconfig } = controlPlane;
+  const { context, kubeconfig, login } = controlPlane;
+  if (login !== undefined) return { context, kubeconfig: ownKubeconfig(workspace, stack, config) };
   return { context, kubeconfig: kubeconfig && fromHome(kubeconfig) };
 }

@@ -10,6 +10,7 @@ import { openPulumi, type Pulumi } from "./pulumi-cli.ts";
 import type { PulumiSettings } from "./pulumi-stack.ts";
 import { givenKubeconfig } from "../../config/program-record.ts";
 import { contextVariable, missedDaemon } from "../../local/docker-context.ts";
+import { withLoginFile } from "../../config/tenant.ts";
 
 export interface PulumiEngineSettings extends Omit<PulumiSettings, "stack" | "readOnly" | "env"> {
   readonly stack: Stack;
@@ -69,7 +70,7 @@ export class PulumiEngine implements Engine {
       // The state has the content of a kubeconfig that the program gives, and not its file.
       writtenAccess:
         controlPlane.mode === "existing" && controlPlane.kubeconfig !== givenKubeconfig(stack.name)
-          ? { ...controlPlane, isRecorded: expectedClusterId(config) !== undefined }
+          ? { ...withLoginFile(controlPlane, stack.name), isRecorded: expectedClusterId(config) !== undefined }
           : undefined,
     });
   }

@@ -3,13 +3,19 @@ import { mapOf, mapValues, withoutEmptyFields } from "../../plan/util/index.ts";
 import type { Domain } from "./domains.ts";
 import { withOwnDisk, withSmallRequests } from "./own-disk.ts";
 import { serverIngress } from "./servers.ts";
+import type { Offer } from "../../plan/platform/index.ts";
+import { tenantSections } from "./tenant-sections.ts";
 
 export interface ClusterChoice {
   /** The kubeconfig context. */
   readonly context: string;
   /** The section of a cluster that the stack creates, instead of the context. */
   readonly controlPlane?: object | undefined;
-  /** The names of the app, if the stack creates its cluster on servers. */
+  /** `ssh` and `hosts`, if the stack logs in to the servers of another one. */
+  readonly login?: object | undefined;
+  /** What the cluster's owner runs for tenants. @default nothing */
+  readonly offer?: Offer | undefined;
+  /** The names of the app, if the stack is on servers. */
   readonly domains?: readonly Domain[] | undefined;
   /** File with the context. @default kubectl's own */
   readonly kubeconfig?: string | undefined;
@@ -37,6 +43,7 @@ type PlacedSections = Readonly<Record<string, unknown>> & { readonly images?: ob
 
 /** Adds the cluster. In one that exists, the stack creates nothing outside its own namespaces, as it may be shared. */
 export function withCluster(sections: Readonly<Record<string, unknown>>, choice: ClusterChoice): PlacedSections {
+  if (choice.offer !== undefined) return asTenant(sections, choice, choice.offer);
   if (isOnServers(choice)) return withServers(sections, choice);
   const { context, kubeconfig, mirror, isLocal = false, apart } = choice;
   const { images, ...others } =
@@ -59,6 +66,19 @@ export function withCluster(sections: Readonly<Record<string, unknown>>, choice:
     ...(isLocal ? withSmallRequests(others) : others),
     monitoring,
     ...(apart !== undefined && { namespaces: { apps: apart, monitoring: `${apart}-monitoring` } }),
+  };
+}
+
+function asTenant(sections: Readonly<Record<string, unknown>>, choice: ClusterChoice, offer: Offer): PlacedSections {
+  const { context, kubeconfig, login, registry, apart } = choice;
+  const { images, ...others } = login !== undefined || choice.hasOneNode === true ? withOwnDisk(sections) : sections;
+  const section = { ...withoutEmptyFields({ registry }), ...withPlatform(mapOf(images), choice) };
+  return {
+    controlPlane: withoutEmptyFields({ mode: "existing", context, kubeconfig, ...login }),
+    ...tenantSections(offer),
+    ...(apart !== undefined && { namespaces: { apps: apart, monitoring: `${apart}-monitoring` } }),
+    ...(Object.keys(section).length > 0 && { images: section }),
+    ...others,
   };
 }
 

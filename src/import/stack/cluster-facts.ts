@@ -6,6 +6,7 @@ import { attempt, parseJson } from "../../plan/util/index.ts";
 import { machinePlatform } from "../../roots/platform.ts";
 import { labelOf } from "../project/label-names.ts";
 import type { ClusterChoice } from "./cluster-choice.ts";
+import { offerPath, parseOffer } from "../../program/cluster/read-offer.ts";
 
 /** Properties of a cluster that determine the settings of services. */
 interface ClusterCapabilities {
@@ -29,18 +30,32 @@ interface Node {
 export async function clusterFacts(
   stack: string,
   cluster: ClusterChoice,
-): Promise<ClusterCapabilities & Pick<ClusterChoice, "apart">> {
+): Promise<ClusterCapabilities & Pick<ClusterChoice, "apart" | "offer">> {
   if (cluster.controlPlane !== undefined)
     return {
       platforms: cluster.platforms ?? [machinePlatform],
       hasOneNode: cluster.isLocal === true,
       hasPrometheus: false,
     };
-  const [isShared, capabilities] = await Promise.all([hasNamespaces(cluster), clusterCapabilities(cluster)]);
-  if (!isShared) return capabilities;
   // Each project has a stack dev, so its name is part of the namespace.
-  const { name } = readProjectFile(workspace);
-  return { ...capabilities, apart: labelOf(name === "quorum" ? stack : `${String(name)}-${stack}`, 52) };
+  const apart = (): string => {
+    const { name } = readProjectFile(workspace);
+    return labelOf(name === "quorum" ? stack : `${String(name)}-${stack}`, 52);
+  };
+  if (cluster.login !== undefined)
+    return { platforms: cluster.platforms ?? [], hasOneNode: false, hasPrometheus: false, apart: apart() };
+  const [isShared, capabilities, offer] = await Promise.all([
+    hasNamespaces(cluster),
+    clusterCapabilities(cluster),
+    findOffer(cluster),
+  ]);
+  return isShared || offer !== undefined ? { ...capabilities, offer, apart: apart() } : capabilities;
+}
+
+/** What the owner of a context's cluster runs for tenants; undefined also if it does not respond. */
+export async function findOffer(cluster: ClusterChoice): Promise<ClusterChoice["offer"]> {
+  const output = await get(cluster, ["--raw", offerPath]);
+  return attempt(() => parseOffer(output));
 }
 
 /** Reads the cluster's nodes. If it does not respond, or does not allow it, nothing is assumed. */

@@ -38,6 +38,7 @@ export async function withDomains(
   app: Translation,
   domains: readonly Domain[],
   ask: Ask | undefined,
+  issuer = "letsencrypt",
 ): Promise<Translation> {
   const services = Object.entries(mapOf(app.sections["services"])).map(([name, keys]) => [name, mapOf(keys)] as const);
   const chosen: Domain[] = [];
@@ -49,14 +50,14 @@ export async function withDomains(
     if (names.length === 0 && "expose" in keys)
       todos.push({
         service,
-        text: `only npx quorum open ${service} reaches it; for users: ingress: { hostname: NAME, tls: { issuer: letsencrypt } }`,
+        text: `only npx quorum open ${service} reaches it; for users: ingress: { hostname: NAME, tls: { issuer: ${issuer} } }`,
       });
     else if ("ports" in mapOf(keys["expose"]))
       todos.push({
         service,
         text: "only its main port gets the domain; its other ports are only open inside the cluster",
       });
-    const ingress = { hostname: names.length === 1 ? names[0] : names, tls: { issuer: "letsencrypt" } };
+    const ingress = { hostname: names.length === 1 ? names[0] : names, tls: { issuer } };
     // Without `expose`, the Service has the container's port anyway.
     return [service, { ...withoutKeys(keys, "expose", "servicePort"), ...(names.length > 0 && { ingress }) }];
   });

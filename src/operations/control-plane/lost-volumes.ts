@@ -7,7 +7,7 @@ import { getItems, getOne } from "../../engine/kubernetes/read-objects.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";
 import { missingDirectoriesScript } from "../../plan/control-plane/operations/index.ts";
-import type { VolumeBackupPlan } from "../../plan/platform/index.ts";
+import { type Offer, stackTitle, type VolumeBackupPlan } from "../../plan/platform/index.ts";
 import { count, list, planTable, valueAt } from "../../plan/util/index.ts";
 import { stackBackups } from "../../plan/workloads/index.ts";
 import { lastLines } from "../../system/process.ts";
@@ -18,6 +18,7 @@ import type { Flags, Run } from "../stack/run.ts";
 import type { OperationContext } from "./operation-context.ts";
 import { addressOf, runOn } from "../hosts/run-operation.ts";
 import { clusterRegistry } from "../../plan/images/index.ts";
+import { ownerLabel, stackLabel } from "../../../components/platform/stack-labels.ts";
 
 /** A volume of a host that the user has declared lost. */
 export interface HostVolume extends NodeVolume {
@@ -27,6 +28,8 @@ export interface HostVolume extends NodeVolume {
   readonly bound: KubeObject | undefined;
   /** Whether it belongs to this stack. The backups of others are not known here. */
   readonly isOwn: boolean;
+  /** The stack of its namespace; undefined if that is none of quorum. */
+  readonly stack?: Pick<Offer, "stack" | "owner"> | undefined;
   readonly backup: VolumeBackupPlan | undefined;
   readonly lastBackup: string | undefined;
 }
@@ -61,8 +64,10 @@ export async function findHostVolumes(
       const cronJob = backup && (await getOne(kubectl, "cronjob", namespace, backup.job));
       const isLost = isGivenUp(volume) || missing?.includes(volume) === true;
       const state = isLost ? "lost" : missing === undefined ? "unknown" : "kept";
+      const { [stackLabel]: name, [ownerLabel]: owner } = labels ?? {};
+      const stack = name === undefined ? undefined : { stack: name, owner };
       if (isOwn || isUsed)
-        found.push({ ...volume, state, bound, isOwn, backup, lastBackup: statusOf(cronJob).lastSuccessfulTime });
+        found.push({ ...volume, state, bound, isOwn, stack, backup, lastBackup: statusOf(cronJob).lastSuccessfulTime });
     }
   }
   return found;
@@ -108,6 +113,8 @@ function outcomeOf(volume: HostVolume): string {
   if (state === "kept") return "is kept, as the machine has its directory";
   if (state === "unknown")
     return `${outcomeOf({ ...volume, state: "lost" })}, unless the new machine has its directory`;
+  if (!isOwn && volume.stack !== undefined)
+    return `belongs to ${stackTitle(volume.stack)}: its pods wait until backup restore runs for that stack, or the claim is deleted`;
   if (!isOwn)
     return "is not this stack's: its pods wait until backup restore runs for its stack, or the claim is deleted";
   if (volume.claim === clusterRegistry.claim) return "starts empty; the images are pushed again, at the latest by up";

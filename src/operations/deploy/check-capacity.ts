@@ -4,9 +4,18 @@ import { defaultsOf } from "../../config/schema/editions.ts";
 import { Ssh } from "../../engine/hosts/ssh.ts";
 import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
 import { getItems } from "../../engine/kubernetes/read-objects.ts";
-import type { DesiredObject } from "../../engine/runtime/objects.ts";
+import type { DesiredObject, KubeObject } from "../../engine/runtime/objects.ts";
 import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
-import { type Capacity, compareCapacity, hostRooms, type Machine, stackRequests } from "../../plan/capacity/index.ts";
+import {
+  besideOthers,
+  type Capacity,
+  compareCapacity,
+  type HostRoom,
+  hostRooms,
+  type Machine,
+  nodeRooms,
+  stackRequests,
+} from "../../plan/capacity/index.ts";
 import { planControlPlane } from "../../plan/control-plane/index.ts";
 import { parseQuantity } from "../../plan/objects/index.ts";
 import { formatProblem, refuse } from "../../plan/util/index.ts";
@@ -16,8 +25,11 @@ import { describeHost } from "../hosts/describe-host.ts";
 import { addressOf } from "../hosts/run-operation.ts";
 import { areHostStepsRecorded } from "./unchanged-hosts.ts";
 import { asAdvice } from "../../system/advice.ts";
-import { openStackCluster } from "../stack/open-cluster.ts";
+import { openStackCluster, readForGuard } from "../stack/open-cluster.ts";
 import type { DeployRun } from "./deployment.ts";
+import { tenantLogin } from "../../config/tenant.ts";
+import { tenantLabel } from "../../plan/platform/index.ts";
+import { stackNamespaces } from "../records/plan-outline.ts";
 
 /** Where the sizes of the hosts come from. Each source includes those before it. */
 type SizeSource = "file" | "nodes" | "ssh";
@@ -37,7 +49,8 @@ export async function checkCapacity(run: DeployRun): Promise<Run> {
   const compare = run.options.targets === undefined ? await comparerOf(run.stack, source) : undefined;
   if (compare === undefined) return run;
   // If no host is about to change, the check can wait for the engine's objects, and needs no render of its own.
-  if (run.engine?.engine === "direct" && (await areHostStepsRecorded(run)))
+  const isTenant = run.stack.config().controlPlane.mode === "existing";
+  if (run.engine?.engine === "direct" && (isTenant || (await areHostStepsRecorded(run))))
     return { ...run, checkObjects: (objects, log) => reportCapacity({ ...run, log }, compare(objects)) };
   reportCapacity(run, await compareRender(run, compare));
   return run;
@@ -65,18 +78,45 @@ type Comparer = (objects: readonly DesiredObject[]) => Capacity;
 async function comparerOf(stack: Stack, source: SizeSource): Promise<Comparer | undefined> {
   const config = stack.config();
   const { controlPlane, monitoring, mesh } = config;
+  const isOwner = tenantLogin(controlPlane) === undefined;
+  const rooms = await (isOwner ? ownRooms(stack, source) : tenantRooms(stack));
+  if (rooms === undefined) return undefined;
+  const optional = optionalParts.filter((part) => monitoring[part].enabled).map((part) => `quorum:monitoring.${part}`);
+  return (desired) => {
+    const objects = desired.map(({ object }) => object);
+    return compareCapacity(stackRequests(objects, mesh, isOwner), rooms, optional);
+  };
+}
+
+async function ownRooms(stack: Stack, source: SizeSource): Promise<HostRoom[] | undefined> {
+  const { controlPlane } = stack.config();
   if (controlPlane.mode !== "kubeadm" || controlPlane.local) return undefined;
   const plan = planControlPlane(controlPlane);
   const nodes = source === "file" ? [] : await readNodes(stack).catch(ignoreFailure);
   const others = plan.hosts.map(({ name }) => name).filter((name) => !nodes.some(([node]) => node === name));
   const measured = source === "ssh" && others.length > 0 ? await measure(stack, others) : [];
   const rooms = hostRooms(controlPlane, plan, new Map([...nodes, ...measured]));
-  if (rooms === undefined) return undefined;
-  const optional = optionalParts.filter((part) => monitoring[part].enabled).map((part) => `quorum:monitoring.${part}`);
-  return (desired) => {
-    const objects = desired.map(({ object }) => object);
-    return compareCapacity(stackRequests(objects, mesh), rooms, optional);
-  };
+  if (rooms === undefined || nodes.length === 0) return rooms;
+  return besideOthers(rooms, await readTenantPods(stack).catch(ignoreFailure));
+}
+
+async function readTenantPods(stack: Stack): Promise<KubeObject[]> {
+  const { kubectl } = await openStackCluster(stack);
+  const names = (await getItems(kubectl, ["namespaces", "-l", tenantLabel])).map(({ metadata }) => metadata.name);
+  const pods = names.length === 0 ? [] : await getItems(kubectl, ["pods", "-A"]);
+  return pods.filter(({ metadata }) => names.includes(metadata.namespace ?? ""));
+}
+
+/** Undefined for an account that cannot list all pods, such as that of CI. */
+function tenantRooms(stack: Stack): Promise<HostRoom[] | undefined> {
+  return readForGuard(stack, async (kubectl, config) => {
+    const [nodes, pods] = await Promise.all([getItems(kubectl, ["nodes"]), getItems(kubectl, ["pods", "-A"])]);
+    const own = stackNamespaces(config).map(({ name }) => name);
+    return besideOthers(
+      nodeRooms(nodes),
+      pods.filter(({ metadata }) => !own.includes(metadata.namespace ?? "")),
+    );
+  });
 }
 
 async function compareRender(
@@ -95,7 +135,7 @@ async function compareRender(
 }
 
 /** A cluster or a host that does not answer is reported by the steps that need it. */
-function ignoreFailure(error: unknown): [string, Machine][] {
+function ignoreFailure(error: unknown): never[] {
   if (error instanceof Interrupted) throw error;
   return [];
 }

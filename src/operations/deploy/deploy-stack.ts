@@ -18,6 +18,8 @@ import type { AppSource, Caller, Deployment, DeployRun } from "./deployment.ts";
 import { resolveApp } from "./resolve-app.ts";
 import { chooseRebuilds } from "../images/choose-rebuilds.ts";
 import { printDue } from "./print-due.ts";
+import { protectTenants, requireOffer } from "../tenants/guard-tenants.ts";
+import { refuseSharedBackups } from "../tenants/shared-backups.ts";
 
 /** A step returns a new run if it changes the stack's configuration, or has a result for later steps. */
 type Step =
@@ -47,6 +49,7 @@ const rows: readonly Row[] = [
   { step: requireDeployAccess, from: [...newApp, "release"], only: ["command", "dev", "start"], preview: "skip" },
   { step: guardEphemeral, preview: steps.previewEphemeral },
   { step: resolveApp, preview: "same" },
+  { step: requireOffer, preview: "same" },
   { step: checkCheckout, from: newApp, preview: previewCheckout },
   { step: steps.fillLocalRegistry, except: ["pulumi", "local-start", "local-resume"], preview: "skip" },
   { step: steps.ensureOwner, except: ["pulumi"], preview: "skip" },
@@ -61,12 +64,15 @@ const rows: readonly Row[] = [
   { step: skipUnchangedHosts, except: ["pulumi", "local-resume", "hosts", "resize"], preview: "same" },
   { step: steps.checkHosts, except: ["pulumi", "local-resume"], preview: "skip" },
   { step: steps.printHostDifferences, except: ["resize"], preview: "skip" },
+  { step: protectTenants, preview: "same" },
+  { step: refuseSharedBackups, from: newApp, preview: "same" },
   { step: checkCapacity, from: newApp, preview: "same" },
   { step: checkPublished, from: newApp, except: ["pulumi"], preview: "same" },
   { step: steps.buildBeforeHosts, from: ["checkout"], except: ["pulumi"], preview: "skip" },
+  { step: steps.copyPromotedImages, from: ["images"], preview: "skip" },
   { step: steps.apply, preview: "skip" },
   { step: shareReleases, isFinal: true, preview: "skip" },
-  { step: steps.deleteOldImages, from: ["checkout"], isFinal: true, preview: "skip" },
+  { step: steps.deleteOldImages, from: newApp, isFinal: true, preview: "skip" },
   { step: steps.printRemainingDifferences, preview: "skip" },
   { step: steps.resolveUrls, except: ["pulumi"], isFinal: true, preview: "skip" },
   { step: steps.printAccessHints, except: ["pulumi"], isFinal: true, preview: "skip" },

@@ -111,6 +111,11 @@ export async function buildBeforeHosts(run: Run): Promise<void> {
     await (await import("../images/cluster-images.ts")).buildBeforeHosts(run);
 }
 
+export async function copyPromotedImages(run: Run): Promise<void> {
+  if (run.promotedFrom !== undefined && usesClusterRegistry(run.stack.config().images))
+    await (await import("../images/cluster-images.ts")).copyPromotedImages(run);
+}
+
 export async function deleteOldImages(run: Run): Promise<void> {
   if (usesClusterRegistry(run.stack.config().images))
     await (await import("../images/cluster-images.ts")).deleteOldImages(run);

@@ -20,14 +20,15 @@ const attempts = new WeakMap<object, Promise<MissingKubeconfig | undefined>>();
 const retryMilliseconds = 10_000;
 
 /**
- * Logs in to the stack's own servers over SSH, if this checkout has no credential for them, or needs a new one. The hosts on this machine
+ * Logs in to the stack's servers over SSH, if this checkout has no credential for them, or needs a new one. The hosts on this machine
  * belong to one checkout.
  *
  * @returns the reason if it still has none
  */
 export async function ensureKubeconfig(stack: Stack): Promise<MissingKubeconfig | undefined> {
   const config = stack.config();
-  if (config.controlPlane.mode !== "kubeadm" || config.controlPlane.local) return undefined;
+  const { controlPlane } = config;
+  if (controlPlane.mode === "kubeadm" ? controlPlane.local : controlPlane.login === undefined) return undefined;
   const file = ownKubeconfig(workspace, stack.name, config);
   // Pulumi's running program has the credential of its state.
   if (existsSync(file) && (stack instanceof RunningStack || !isLoginDue(file))) return undefined;

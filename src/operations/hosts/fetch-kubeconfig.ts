@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { userInfo } from "node:os";
 import { resolve } from "node:path";
 import { stringify } from "yaml";
-import { HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
+import { type HostAddress, HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
 import { kubeconfigFile, ownKubeconfig } from "../../engine/kubernetes/cluster-access.ts";
 import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { planControlPlane } from "../../plan/control-plane/index.ts";
@@ -12,13 +12,14 @@ import {
   printKubeconfig,
   type StepContext,
 } from "../../plan/control-plane/layout/index.ts";
-import { loginScript, replaceStateCredentialScript } from "../../plan/control-plane/steps/index.ts";
+import { loginScript, replaceStateCredentialScript, tenantLoginScript } from "../../plan/control-plane/steps/index.ts";
 import { attempt, lines, listOf, mapOf, parseYaml } from "../../plan/util/index.ts";
 import { writePrivate } from "../../system/files.ts";
 import { printToStderr } from "../../system/output.ts";
 import { lastLines, runProcess } from "../../system/process.ts";
 import { authorityOf, loginPlugin, loginPrefix, loginUser, saveLogin, validLogin } from "../../system/ssh-login.ts";
-import { addressOf, runOn } from "./run-operation.ts";
+import { addressAt, addressOf, runOn } from "./run-operation.ts";
+import { offerOf } from "../../plan/platform/index.ts";
 
 interface Answer {
   /** Undefined if no host has given a kubeconfig. */
@@ -39,11 +40,15 @@ export async function fetchKubeconfig(stack: Stack): Promise<Answer> {
   const isLocal = config.controlPlane.mode === "kubeadm" && config.controlPlane.local;
   const file = kubeconfigFile(workspace, stack.name);
   const user = loginPrefix + (await personName());
-  const answer = await askHosts(stack, (context, host) =>
-    isLocal
-      ? lines(`[ ! -e ${adminKubeconfig} ] || ${printKubeconfig(host.address)}`)
-      : loginScript(context, host, user, authorityOf(validLogin(file) ?? "")),
-  );
+  const known = authorityOf(validLogin(file) ?? "");
+  const answer = await askHosts([
+    ...onOwnHosts(stack, (context, host) =>
+      isLocal
+        ? lines(`[ ! -e ${adminKubeconfig} ] || ${printKubeconfig(host.address)}`)
+        : loginScript(context, host, user, known),
+    ),
+    ...tenantLogins(stack, user, known),
+  ]);
   if (answer.output === undefined) return answer;
   const [kubeconfig = "", hostSeconds, issued] = answer.output.split(/^---\n/m);
   if (issued !== undefined) saveCertificate(file, issued, Number(hostSeconds));
@@ -51,32 +56,49 @@ export async function fetchKubeconfig(stack: Stack): Promise<Answer> {
   ownKubeconfig(workspace, stack.name, config);
   if (kubeconfig.startsWith("# expired"))
     printToStderr(
-      `warning: the certificate of the API server has expired; npx quorum control-plane renew --stack ${stack.name} renews it`,
+      `warning: the certificate of the API server has expired; npx quorum control-plane renew --stack ${offerOf(config)?.stack ?? stack.name} renews it`,
     );
   return answer;
 }
 
 /** The kubeconfig for Pulumi's state. @param revokes whether its earlier token ends @throws if no host gives it */
 export async function fetchStateCredential(stack: Stack, revokes: boolean): Promise<string> {
-  const { output, failures } = await askHosts(stack, (context, host) =>
-    replaceStateCredentialScript(context, host, revokes),
+  const { output, failures } = await askHosts(
+    onOwnHosts(stack, (context, host) => replaceStateCredentialScript(context, host, revokes)),
   );
   if (output === undefined) throw new Error(`the token for Pulumi's state cannot be issued: ${failures.join("\n")}`);
   return output.trimEnd();
 }
 
-/** Runs a script on one control-plane host after another, from the first host on, until one prints a kubeconfig. */
-async function askHosts(stack: Stack, scriptOf: (context: StepContext, host: PlannedHost) => string): Promise<Answer> {
+type HostScript = readonly [address: HostAddress, script: string];
+
+/** A script for each control-plane host, from the first host on. */
+function onOwnHosts(stack: Stack, scriptOf: (context: StepContext, host: PlannedHost) => string): HostScript[] {
   const { controlPlane: settings, owner } = stack.config({ secrets: "available" });
-  const failures: string[] = [];
-  if (settings.mode !== "kubeadm") return { failures };
+  if (settings.mode !== "kubeadm") return [];
   const plan = planControlPlane(settings);
   const context = { settings, plan, stack: { name: stack.name, owner } };
-  using ssh = new Ssh(workspace);
   const others = plan.hosts.filter(({ name, role }) => role === "control-plane" && name !== plan.first.name);
-  for (const host of [plan.first, ...others]) {
+  return [plan.first, ...others].map((host) => [addressOf(settings, host.name), scriptOf(context, host)]);
+}
+
+function tenantLogins(stack: Stack, user: string, knownAuthority: string | undefined): HostScript[] {
+  const { controlPlane } = stack.config({ secrets: "available" });
+  if (controlPlane.mode !== "existing" || controlPlane.login === undefined) return [];
+  const { context, login } = controlPlane;
+  return Object.values(login.hosts).map((host) => [
+    { ...addressAt(login, host.sshAddress ?? host.address), hostKey: host.hostKey },
+    tenantLoginScript(context, host, user, knownAuthority),
+  ]);
+}
+
+/** Runs one script after another, until one prints a kubeconfig. */
+async function askHosts(scripts: readonly HostScript[]): Promise<Answer> {
+  const failures: string[] = [];
+  using ssh = new Ssh(workspace);
+  for (const [address, script] of scripts) {
     try {
-      const { code, stdout, stderr } = await runOn(ssh, addressOf(settings, host.name), scriptOf(context, host));
+      const { code, stdout, stderr } = await runOn(ssh, address, script);
       if (code === 0 && stdout.includes("clusters")) return { output: stdout, failures };
       if (code !== 0) failures.push(...lastLines(stderr, 1));
     } catch (error) {

@@ -149,7 +149,7 @@ export function addressOf(controlPlane: Kubeadm, name: string): HostAddress {
 }
 
 /** SSH connection settings for an address, which need not be in the stack file. */
-export function addressAt({ ssh }: Kubeadm, host: string): HostAddress {
+export function addressAt({ ssh }: Pick<Kubeadm, "ssh">, host: string): HostAddress {
   const { user, port, bastion } = ssh;
   return {
     host,

@@ -1,6 +1,11 @@
 import { offline } from "../../config/offline.ts";
-import { imageDirectory, RegistryConnection, registryStartSeconds } from "../../engine/images/cluster-registry.ts";
-import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
+import {
+  imageDirectory,
+  type ListedImage,
+  RegistryConnection,
+  registryStartSeconds,
+  repositoryPath,
+} from "../../engine/images/cluster-registry.ts";
 import { getItems } from "../../engine/kubernetes/read-objects.ts";
 import type { ResourceProviders } from "../../engine/runtime/monitor.ts";
 import { placeholderProviders } from "../../engine/session/render-program.ts";
@@ -8,18 +13,20 @@ import { evaluateWith, imageProvider } from "../../engine/session/session.ts";
 import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { readStoredImage } from "../../oci/stored-image.ts";
 import { planConnections, planNetworkPolicies } from "../../plan/connections/index.ts";
-import { clusterRegistry, usesClusterRegistry } from "../../plan/images/index.ts";
+import { clusterRegistry, runsClusterRegistry, tenantRegistry, usesClusterRegistry } from "../../plan/images/index.ts";
 import { count, stringsIn } from "../../plan/util/index.ts";
 import { describeFailure, Interrupted } from "../../system/errors.ts";
 import { takeLock } from "../../system/lock.ts";
 import { leaseOfStack } from "../backup/stopped-workload.ts";
-import { openStackCluster } from "../stack/open-cluster.ts";
+import { openStackCluster, type StackCluster } from "../stack/open-cluster.ts";
 import { openSession } from "../stack/open-engine.ts";
 import { readReleases } from "../records/release-store.ts";
 import type { Run } from "../stack/run.ts";
 import type { StackImage } from "../supply-chain/stack-images.ts";
 import { mirrorImages } from "./mirror-images.ts";
 import { reachCluster } from "../stack/reach-cluster.ts";
+import { stackNamespaces } from "../records/plan-outline.ts";
+import { heldLeases } from "../../engine/inventory/lease.ts";
 
 /*
  * What commands do for a stack that keeps its built images in its own cluster. The engines push them.
@@ -46,17 +53,55 @@ export async function buildBeforeHosts(run: Run): Promise<void> {
   await evaluateWith({ ...session, config: offline(session.config), log: ignore, skip: ignore }, providers, true);
 }
 
-/** Whether the stack's registry says that it lacks an image. Nodes may have access to a registry that this machine has not. */
-export async function lacksImage(stack: Stack, { key, repository }: StackImage, digest: string): Promise<boolean> {
+/**
+ * Whether the stack's registry says that it lacks an image. Nodes may have access to a registry that this machine has not.
+ *
+ * @param ofAnyStack whether the images of other stacks in the cluster's registry count
+ */
+export async function lacksImage(
+  stack: Stack,
+  { key, repository }: StackImage,
+  digest: string,
+  ofAnyStack = false,
+): Promise<boolean> {
   try {
     if (!usesClusterRegistry(stack.config().images)) return (await repository.find(digest)).state === "absent";
     const { config, kubectl } = await openStackCluster(stack);
     using registry = await RegistryConnection.open(kubectl, config.namespaces.registry);
-    return (await registry.find(key, digest)) === undefined;
+    if (ofAnyStack) return !(await registry.list()).some((image) => image.digest === digest);
+    return (await registry.find(repositoryPath(config.images, key), digest)) === undefined;
   } catch (error) {
     if (error instanceof Interrupted) throw error;
     return false;
   }
+}
+
+/** Copies promoted images to the stack's own place in the cluster's registry. */
+export async function copyPromotedImages({ stack }: Run): Promise<void> {
+  const { config, kubectl } = await openStackCluster(stack);
+  await using _lease = await leaseOfStack(kubectl, stack.name, config.owner);
+  using registry = await RegistryConnection.open(kubectl, config.namespaces.registry);
+  for (const [build, { digest }] of Object.entries(config.images.builds))
+    if (digest !== undefined && !(await registry.copy(repositoryPath(config.images, build), digest)))
+      throw new Error(
+        `image ${build}@${digest} is not in the cluster's registry, so nothing was deployed; deploy its stack again, and repeat this`,
+      );
+}
+
+/** The images that a stack may delete: its own, and for the owner also those of tenants whose namespace no longer exists. */
+async function ownImages(
+  registry: RegistryConnection,
+  { config: { images }, kubectl }: StackCluster,
+): Promise<ListedImage[]> {
+  const all = await registry.list();
+  const isOf = (place: string, { path }: ListedImage): boolean =>
+    path.startsWith(repositoryPath({ registry: place }, ""));
+  const own = all.filter((image) => isOf(images.registry, image));
+  if (!runsClusterRegistry(images) || own.length === all.length) return own;
+  // A first deployment pushes before it creates its namespace.
+  if ((await heldLeases(kubectl)).length > 0) return own;
+  const namespaces = await getItems(kubectl, ["namespaces"]);
+  return all.filter((image) => !namespaces.some(({ metadata }) => isOf(tenantRegistry(metadata.name), image)));
 }
 
 /** Deletes the images that no kept release and no workload has. If that fails, the next deployment does it. */
@@ -66,14 +111,13 @@ export async function deleteOldImages({ stack, log }: Run): Promise<void> {
     using registry = await RegistryConnection.open(kubectl, config.namespaces.registry);
     const released = async (): Promise<string> =>
       JSON.stringify([config.images.builds, await readReleases(kubectl, { stack: stack.name, owner: config.owner })]);
-    const [images, known] = await Promise.all([registry.list(), released()]);
+    const [images, known] = await Promise.all([ownImages(registry, { config, kubectl }), released()]);
     if (images.every(({ digest }) => known.includes(digest))) return;
     await using _lease = await leaseOfStack(kubectl, stack.name, config.owner);
     // Another deployment may have ended before the Lease was taken.
-    const used = (await released()) + (await workloadSpecs(kubectl));
+    const used = (await released()) + (await workloadSpecs({ config, kubectl }));
     const unused = images.filter(({ digest }) => !used.includes(digest));
-    if (unused.length === 0) return;
-    await registry.delete(unused);
+    if (unused.length === 0 || !(await registry.delete(unused))) return;
     log(`deleted ${count(unused.length, "image")} that no kept release uses from the cluster's registry`);
   } catch (error) {
     if (error instanceof Interrupted) throw error;
@@ -81,8 +125,12 @@ export async function deleteOldImages({ stack, log }: Run): Promise<void> {
   }
 }
 
-async function workloadSpecs(kubectl: Kubectl): Promise<string> {
-  const workloads = await getItems(kubectl, ["deployments,statefulsets,daemonsets,cronjobs,jobs,pods", "-A"]);
+async function workloadSpecs({ config, kubectl }: StackCluster): Promise<string> {
+  const scopes = runsClusterRegistry(config.images)
+    ? [["-A"]]
+    : stackNamespaces(config).map(({ name }) => ["-n", name]);
+  const kinds = "deployments,statefulsets,daemonsets,cronjobs,jobs,pods";
+  const workloads = (await Promise.all(scopes.map((scope) => getItems(kubectl, [kinds, ...scope])))).flat();
   return JSON.stringify(workloads.map((workload) => workload["spec"]));
 }
 
@@ -105,9 +153,10 @@ export async function repairRegistry({ stack, log }: Run): Promise<void> {
     await kubectl.call(["patch", "networkpolicy", name, "-n", namespace, "--field-manager", "quorum-hosts", ...patch]);
     using registry = await RegistryConnection.open(kubectl, namespace, registryStartSeconds);
     for (const [build, { digest }] of Object.entries(config.images.builds)) {
-      if (digest === undefined || (await registry.find(build, digest)) !== undefined) continue;
+      const path = repositoryPath(config.images, build);
+      if (digest === undefined || (await registry.find(path, digest)) !== undefined) continue;
       const stored = readStoredImage(imageDirectory(workspace, stack.name, build));
-      if (stored?.digest === digest) await registry.push(stored, log);
+      if (stored?.digest === digest) await registry.push(path, stored, log);
       else log(`warning: image ${build} was lost with the registry, so it only starts on hosts that have it; ${fix}`);
     }
   } catch (error) {

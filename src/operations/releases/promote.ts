@@ -13,7 +13,6 @@ import { readReleases } from "../records/release-store.ts";
 import { digestsOf, type Sections } from "../records/release.ts";
 import { withDigests } from "../records/restore-sections.ts";
 import { runningDigests, imageLocation } from "../records/running-release.ts";
-import { requireOutsideRegistry } from "../../plan/images/index.ts";
 import { reachCluster } from "../stack/reach-cluster.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
 
@@ -33,7 +32,6 @@ interface BuiltImages {
 export async function promoteImages(run: Run, from: string): Promise<Run> {
   // A stack's own images: those that it runs stay, and new ones are built.
   const isOwn = from === run.stack.name;
-  if (!isOwn) requireOutsideRegistry(run.stack.config().images, `--images-from ${from}`);
   const { digests: found, settings } = from.endsWith(".json")
     ? imagesInFile(from)
     : await imagesOfStack(
@@ -59,7 +57,7 @@ export async function promoteImages(run: Run, from: string): Promise<Run> {
   const { lacksImage } = await import("../images/cluster-images.ts");
   for (const image of stackImages(stack.config({ secrets: "available" }), stack.name)) {
     const digest = digests[image.key];
-    if (digest !== undefined && (await lacksImage(stack, image, digest)))
+    if (digest !== undefined && (await lacksImage(stack, image, digest, !isOwn)))
       throw new Error(
         `${image.name}@${digest} of ${from} is not in this stack's registry, so nothing was changed; use one quorum:images.registry for both, or copy the image with its digest`,
       );

@@ -27,6 +27,10 @@ export async function chooseCluster<Own>(run: Run<Own>): Promise<Run<Own>> {
     controlPlane.mode === "kubeadm" && controlPlane.local && unsupportedReasons(thisMachine()).length > 0;
   if (controlPlane.mode === "kubeadm" && !needsOtherCluster) return run;
   const existing = controlPlane.mode === "existing" ? controlPlane : undefined;
+  if (existing?.login !== undefined) {
+    await openStackCluster(run.stack);
+    return run;
+  }
   const view = await readKubeconfig(existing?.kubeconfig && fromHome(existing.kubeconfig));
   const context =
     existing === undefined

@@ -28,8 +28,9 @@ const verifiedClusters = new Set<string>();
  */
 export async function openStackCluster(stack: Stack, { mustOwn = false } = {}): Promise<StackCluster> {
   const missing = await ensureKubeconfig(stack);
-  if (mustOwn && missing !== undefined) throw new Error(missing.reason);
   const config = stack.onThisMachine().config();
+  // Only the owner of hosts can go on without their cluster, which it then creates.
+  if (missing !== undefined && (mustOwn || config.controlPlane.mode === "existing")) throw new Error(missing.reason);
   const access = stackAccess(config, workspace, stack.name);
   const kubectl = new Kubectl({ path: await toolPath("kubectl"), access, cacheDir: kubeCache(workspace) });
   const key = JSON.stringify([access, expectedClusterId(config)]);

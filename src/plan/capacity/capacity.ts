@@ -100,7 +100,8 @@ function compareRequests(
       workloads.map((workload) => [workload.name, amountOf(workload, hosts.length)]),
       resource,
     );
-    const rule = `have ${text(available)} of ${title} for pods, but the stack requests ${text(requested)} (most: ${most})`;
+    const beside = hosts.some(({ isShared }) => isShared) ? " beside those of other stacks" : "";
+    const rule = `have ${text(available)} of ${title} for pods${beside}, but the stack requests ${text(requested)} (most: ${most})`;
     return { rows, problems: [problemAt(key, { rule, fix })] };
   }
 

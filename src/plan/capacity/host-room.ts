@@ -25,6 +25,8 @@ export interface HostRoom extends Requests {
   readonly diskGiB: number | undefined;
   /** Whether it accepts pods without tolerations. */
   readonly takesPods: boolean;
+  /** Whether the requests of other stacks are subtracted too. @default false */
+  readonly isShared?: boolean;
 }
 
 /**

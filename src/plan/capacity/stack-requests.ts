@@ -44,7 +44,7 @@ const at = (value: unknown, path: string): unknown => valueAt(value, path.split(
 const nameOf = ({ metadata }: ChartObject): string => `${metadata.namespace ?? "default"}/${metadata.name}`;
 
 /** The least that a stack's objects request. The pods of operators, and of DaemonSets that select some nodes, are not known. */
-export function stackRequests(objects: readonly ChartObject[], mesh: Mesh): StackRequests {
+export function stackRequests(objects: readonly ChartObject[], mesh: Mesh, isOwner = true): StackRequests {
   const workloads = objects.flatMap((object): WorkloadRequests[] => {
     const { kind } = object;
     const template = podsOf(object);
@@ -67,7 +67,7 @@ export function stackRequests(objects: readonly ChartObject[], mesh: Mesh): Stac
     ];
   });
   return {
-    workloads: [...workloads, coreDns],
+    workloads: isOwner ? [...workloads, coreDns] : workloads,
     claims: localClaims(objects, lastingClaims),
     drills: localClaims(objects, scratchClaims),
   };
@@ -124,7 +124,11 @@ function sidecarOf(template: unknown, { proxy }: Mesh): Requests {
 }
 
 /** As the scheduler counts: the containers that keep running, or the largest init container. */
-function podRequests(object: ChartObject, objects: readonly ChartObject[], injected: readonly Requests[]): Requests {
+export function podRequests(
+  object: ChartObject,
+  objects: readonly ChartObject[] = [],
+  injected: readonly Requests[] = [],
+): Requests {
   const range = objects.find(
     ({ kind, metadata }) => kind === "LimitRange" && metadata.namespace === object.metadata.namespace,
   );

@@ -40,7 +40,7 @@ import { type Certified, challengeGraph } from "./challenge-connections.ts";
 import { exporterGraph, type ExporterInputs } from "./exporter-connections.ts";
 import { type MeshConnectionInputs, meshGraph } from "./mesh-connections.ts";
 import { monitoringGraph } from "./monitoring-connections.ts";
-import { clusterRegistry, usesClusterRegistry } from "../images/index.ts";
+import { clusterRegistry, runsClusterRegistry } from "../images/index.ts";
 
 /** Settings that determine the connections of platform components. */
 export interface PlatformSettings extends ExporterInputs, Pick<MeshConnectionInputs, "mesh" | "namespaces"> {
@@ -158,7 +158,7 @@ function registryRestartPart({ registry }: PlatformSettings, network: ClusterNet
 
 /** Only containerd connects to the cluster's registry. Pushes arrive through the kubelet, which needs no rule. */
 function clusterRegistryPart({ images }: PlatformSettings, { nodes, nodeSources = nodes }: ClusterNetwork): Graph {
-  if (!usesClusterRegistry(images)) return emptyGraph;
+  if (!runsClusterRegistry(images)) return emptyGraph;
   const pods = part("registry", clusterRegistry.name);
   const pulls = tcp({ kind: "nodes", addresses: nodeSources }, pods, clusterRegistry.port, "quorum:images.builds");
   return { parties: [pods], connections: [pulls] };

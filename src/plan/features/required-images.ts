@@ -10,7 +10,7 @@ import {
 } from "../catalog/index.ts";
 import type { EnforcedNetwork } from "../platform/index.ts";
 import { type Mapping, podImages } from "../objects/index.ts";
-import { controlPlaneImages, type ImageCatalog, usesClusterRegistry } from "../images/index.ts";
+import { controlPlaneImages, type ImageCatalog, runsClusterRegistry } from "../images/index.ts";
 import { type ServiceImages, workloadEntries } from "../workloads/index.ts";
 import type { JobKeys, Slice, StackKeys } from "../../config/schema/slice.ts";
 import { platformImages } from "./platform-images.ts";
@@ -56,7 +56,7 @@ export function appImages(config: Omit<ImageInputs, "monitoring">): string[] {
     ...(controlPlane.mode === "kubeadm" ? [...controlPlaneImages, ...hostStepImages(controlPlane)] : []),
     ...etcdJobImages(controlPlane),
     ...(builds || Object.keys(security.generatedSecrets).length > 0 ? ["node"] : []),
-    ...(usesClusterRegistry(images) ? ["registry"] : []),
+    ...(runsClusterRegistry(images) ? ["registry"] : []),
     ...Object.values(platformImages).flatMap((imagesOf) => imagesOf(config)),
     ...Object.values(config.jobs ?? {}).flatMap((job) => jobImage(job, images) ?? []),
     ...workloadEntries(config)

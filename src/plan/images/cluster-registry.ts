@@ -12,7 +12,14 @@ export const clusterRegistry = {
 } as const;
 
 export const usesClusterRegistry = (images: { readonly registry?: string } | undefined): boolean =>
+  images?.registry?.split("/")[0] === clusterRegistry.host;
+
+/** Whether the stack runs that registry, unlike a tenant. */
+export const runsClusterRegistry = (images: { readonly registry?: string } | undefined): boolean =>
   images?.registry === clusterRegistry.host;
+
+/** A tenant's place in it, which has the name of its namespace, as two stacks can have one name. */
+export const tenantRegistry = (namespace: string): string => `${clusterRegistry.host}/tenants/${namespace}`;
 
 /** The address of its Service. Kubernetes assigns the first 16 addresses of the range only when all others are taken. */
 export const clusterRegistryAddress = (serviceSubnet: string): string =>

@@ -13,6 +13,9 @@ export const offerAnnotation = "quorum.dev/offer";
 /** Label of each namespace of a tenant. */
 export const tenantLabel = "quorum.dev/tenant";
 
+/** The ConfigMap that a tenant has while it is deployed, with the keys of `usedParts`. Its namespaces may be retained for longer. */
+export const tenantRecord = "quorum-tenant";
+
 export interface OwnerInputs {
   readonly platform?: "owned" | "shared" | undefined;
   readonly edition?: number | undefined;
@@ -31,6 +34,14 @@ export const offersPlatform = ({ platform, edition = 1, controlPlane }: OwnerInp
 /** The recorded offer of the cluster's owner; undefined unless the stack is a tenant. */
 export const offerOf = ({ platform, cluster }: TenantInputs): Offer | undefined =>
   platform === "shared" ? cluster?.offer : undefined;
+
+/** A tenant has the owner's PriorityClasses, which another shared stack cannot count on. */
+export const priorityPlatform = (config: TenantInputs): "owned" | "shared" =>
+  config.platform === "shared" && offerOf(config) === undefined ? "shared" : "owned";
+
+/** How messages name a stack of any repository. */
+export const stackTitle = ({ stack, owner }: Pick<Offer, "stack" | "owner">): string =>
+  `stack ${stack}${owner === undefined ? "" : ` of ${owner}`}`;
 
 interface OfferInputs extends Slice<StackKeys, "namespaces.*" | "ingress" | "images.registry"> {
   readonly owner: string | undefined;

@@ -19,6 +19,8 @@ export interface Account {
   readonly resources: readonly { readonly group: string; readonly name: string }[];
   /** Whether the stack owns the cluster, whose nodes its operators then read. @default false */
   readonly ownsCluster?: boolean;
+  /** Set for a tenant: its namespace of apps, and that of the owner's registry if it uses it. */
+  readonly tenant?: { readonly apps: string; readonly registry: string | undefined } | undefined;
 }
 
 const rbac = "rbac.authorization.k8s.io";
@@ -44,8 +46,32 @@ function systemRules(role: Role): Rule[] {
   ];
 }
 
-function rulesInCluster({ role, ownsCluster = false }: Account): readonly Rule[] {
-  if (role === "deploy" || role === "preview") return clusterFacts;
+/** A tenant reads the owner's offer and the hostnames of other stacks, and releases its held orders of certificates. */
+function tenantRules(role: Role, namespace: string): Rule[] {
+  const hold = {
+    apiGroups: ["admissionregistration.k8s.io"],
+    resources: ["validatingadmissionpolicies", "validatingadmissionpolicybindings"],
+    resourceNames: [`quorum-acme-hold.${namespace}`],
+    verbs: ["get", "delete"],
+  };
+  return [
+    { apiGroups: ["scheduling.k8s.io"], resources: ["priorityclasses"], verbs: read },
+    { apiGroups: ["networking.k8s.io"], resources: ["ingresses"], verbs: read },
+    { apiGroups: ["gateway.networking.k8s.io"], resources: ["httproutes"], verbs: read },
+    ...(role === "deploy" ? [hold] : []),
+  ];
+}
+
+/** Pushes and garbage collection in the cluster's registry, which has no users of its own. */
+const registryRules: readonly Rule[] = [
+  { apiGroups: ["apps"], resources: ["statefulsets"], verbs: ["get"] },
+  { apiGroups: [""], resources: ["pods", "persistentvolumeclaims"], verbs: ["get"] },
+  { apiGroups: [""], resources: ["pods/portforward", "pods/exec"], verbs: ["get", "create"] },
+];
+
+function rulesInCluster({ role, ownsCluster = false, tenant }: Account): readonly Rule[] {
+  if (role === "deploy" || role === "preview")
+    return [...clusterFacts, ...(tenant === undefined ? [] : tenantRules(role, tenant.apps))];
   return role === "operator" && ownsCluster ? clusterRules : [clusterIdentity];
 }
 
@@ -101,6 +127,9 @@ export function accountObjects(account: Account): ChartObject[] {
     ...(groups === undefined ? token : []),
     ...grant(systemNamespace, systemRules(role)),
     ...grant(undefined, rulesInCluster(account), `${name}.cluster`),
+    ...(role === "deploy" && account.tenant?.registry !== undefined
+      ? grant(account.tenant.registry, registryRules)
+      : []),
     ...(namespaces ?? [undefined]).flatMap(inStack),
   ];
 }

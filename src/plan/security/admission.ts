@@ -1,5 +1,6 @@
 import { digestsLabel } from "./namespaces.ts";
 import { trustedReferences } from "../images/index.ts";
+import { tenantLabel } from "../platform/index.ts";
 
 /** Stack settings that the admission policies depend on. */
 export interface AdmissionInputs {
@@ -17,6 +18,8 @@ export interface AdmissionInputs {
   readonly anyTag?: readonly string[];
   /** Where only trusted images can run: in all namespaces, or in those with the stack's labels. @default cluster */
   readonly scope?: "cluster" | "stack" | undefined;
+  /** Whether tenants choose their own registries. @default false */
+  readonly exemptsTenants?: boolean | undefined;
   /** Exempt namespaces in addition to kube-system. */
   readonly exemptNamespaces: readonly string[];
   /** Namespaces of manifests and charts, where operators may create pods that use the ServiceAccount `default`. @default none */
@@ -96,7 +99,14 @@ function stackLabels(stack: string, owner: string | undefined): Record<string, s
 }
 
 /** Pods in the non-exempt namespaces of the scope can only run images of trusted registries. */
-function trustedImages({ stack, owner, scope, trusted, exemptNamespaces }: AdmissionInputs): AdmissionPolicyPlan {
+function trustedImages({
+  stack,
+  owner,
+  scope,
+  trusted,
+  exemptNamespaces,
+  exemptsTenants = false,
+}: AdmissionInputs): AdmissionPolicyPlan {
   const { prefixes, exact } = trustedReferences(trusted);
   const list = trusted.join(", ");
   return {
@@ -112,6 +122,7 @@ function trustedImages({ stack, owner, scope, trusted, exemptNamespaces }: Admis
               operator: "NotIn",
               values: [...new Set([...alwaysExempt, ...exemptNamespaces])],
             },
+            ...(exemptsTenants ? [{ key: tenantLabel, operator: "DoesNotExist" }] : []),
           ],
         },
         resourceRules: imageRules,

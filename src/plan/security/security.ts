@@ -17,6 +17,7 @@ import { type NamespaceInputs, planNamespaces, type PlannedNamespace } from "./n
 import type { NamespaceRole } from "../calls/index.ts";
 import { deliveryNamespaces, type DeliverySettings } from "../delivery/index.ts";
 import { type ContainerRange, containerRange, type Quota, type QuotaInputs, quotaOf } from "./quota.ts";
+import { offersPlatform } from "../platform/index.ts";
 
 /** Settings that determine which images admission allows. */
 export interface AdmissionSettings {
@@ -32,7 +33,8 @@ export interface SecuritySettings
     AdmissionSettings,
     QuotaInputs,
     Omit<NamespaceInputs, "platform" | "services" | "monitoring" | "mesh" | "images"> {
-  readonly images: AdmissionSettings["images"] & { readonly registry: string };
+  readonly images: AdmissionSettings["images"] & { readonly registry: string; readonly trustsNamed?: boolean };
+  readonly edition?: number;
   readonly mesh?: (AdmissionSettings["mesh"] & QuotaInputs["mesh"]) | undefined;
   readonly ingress: NonNullable<NamespaceInputs["ingress"]>;
   readonly delivery?: DeliverySettings | undefined;
@@ -55,6 +57,7 @@ export interface SecurityPlan {
   readonly admission:
     | (PlannedAdmission & {
         readonly scope?: "stack";
+        readonly exemptsTenants?: boolean;
         readonly exemptNamespaces: readonly string[];
         readonly addedNamespaces: readonly string[];
       })
@@ -103,6 +106,7 @@ export function planSecurity(
     admission: admission && {
       ...admission,
       ...(security.admissionScope === "stack" && { scope: "stack" as const }),
+      ...(exemptsTenants(settings) && { exemptsTenants: true }),
       exemptNamespaces: exemptNamespaces(settings, namespaceRoles),
       addedNamespaces: createdNamespaces(settings.additions ?? {}).sort(),
     },
@@ -113,6 +117,10 @@ export function planSecurity(
     },
   };
 }
+
+/** The default list has only the owner's images. A list or a scope that the owner has written applies to tenants too. */
+export const exemptsTenants = (settings: SecuritySettings): boolean =>
+  offersPlatform(settings) && settings.security.admissionScope === undefined && settings.images.trustsNamed === true;
 
 /** Whether admission allows an image that the stack did not choose itself in the apps' pods. */
 export function admits(settings: AdmissionSettings, image: string): boolean {

@@ -1,9 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type PodSource, refusedPodsWarning, remoteDenials } from "../../plan/security/index.ts";
+import { exemptsTenants, type PodSource, refusedPodsWarning, remoteDenials } from "../../plan/security/index.ts";
 import { parseJson } from "../../plan/util/index.ts";
 import { withCluster } from "../cluster/cluster-reads.ts";
 import type { StackContext } from "../context.ts";
 import { knownCluster } from "../known-value.ts";
+import { tenantLabel } from "../../plan/platform/index.ts";
 
 /** Reports the storage provisioners and add-ons whose pods the stack's admission policies would reject, before these exist. */
 export async function warnAboutRefusedPods({ config, access, connections }: StackContext): Promise<void> {
@@ -20,7 +21,10 @@ export async function warnAboutRefusedPods({ config, access, connections }: Stac
       return (parseJson(text, "kubectl's output") as { items: PodSource[] }).items;
     };
     const workloads = read("deployments,daemonsets,statefulsets,cronjobs", others);
-    return (await Promise.all([workloads, read("configmaps", "metadata.name=local-path-config")])).flat();
+    const all = (await Promise.all([workloads, read("configmaps", "metadata.name=local-path-config")])).flat();
+    if (!exemptsTenants(config) || refusedPodsWarning(all, refuses) === undefined) return all;
+    const tenants = (await kubectl.call(["get", "namespaces", "-l", tenantLabel, "-o", "name"])).split("\n");
+    return all.filter(({ metadata }) => !tenants.includes(`namespace/${metadata.namespace ?? ""}`));
     // A cluster that cannot be read is reported by the steps that need it.
   }).catch(() => []);
   const warning = refusedPodsWarning(sources, refuses);

@@ -1,9 +1,15 @@
 import { adminKubeconfig, pki, type PlannedHost, printKubeconfig, type StepContext } from "../layout/index.ts";
 import { otherStackLines } from "./host-owner.ts";
 import { lines, prelude, shellQuote, shellText } from "../../util/index.ts";
+import { preemptibleClass } from "../../catalog/index.ts";
+
+interface LoginHost {
+  readonly address: string;
+  readonly sshAddress?: string | undefined;
+}
 
 /** Prints the host's kubeconfig for other machines, without its credential. */
-const withoutCredential = ({ address, sshAddress = address }: PlannedHost): string =>
+const withoutCredential = ({ address, sshAddress = address }: LoginHost): string =>
   `${printKubeconfig(sshAddress)} | sed '/^ *client-.*-data: /d'`;
 
 /**
@@ -17,6 +23,33 @@ export function loginScript(context: StepContext, host: PlannedHost, user: strin
     prelude,
     // With a wrong address, the kubeconfig of another cluster must not replace the stack's.
     otherStackLines(context, host),
+    loginLines(host, user, knownAuthority),
+  );
+}
+
+/** The same on a host of another stack. @param context that of the tenant's stack file, which names the cluster */
+export function tenantLoginScript(context: string, host: LoginHost, user: string, knownAuthority?: string): string {
+  const other = `quorum:controlPlane.context is ${context}, but ${host.address} has another cluster; correct that key or quorum:controlPlane.hosts, as its context is `;
+  return lines(
+    prelude,
+    `[ -e ${adminKubeconfig} ] || fail ${shellQuote(`${host.address} has no cluster; deploy the stack that owns it first`)}`,
+    `its_context=$(sed -n 's/^current-context: //p' ${adminKubeconfig})`,
+    `[ "$its_context" = ${shellQuote(context)} ] || fail ${shellQuote(other)}"$its_context"`,
+    loginLines(host, user, knownAuthority),
+  );
+}
+
+/** Prints the context of a host's cluster, and then the object with the offer of its owner. It prints nothing without a cluster. */
+export const offerScript = (): string =>
+  lines(
+    prelude,
+    `[ -e ${adminKubeconfig} ] || exit 0`,
+    `sed -n 's/^current-context: //p' ${adminKubeconfig}`,
+    `kubectl --kubeconfig ${adminKubeconfig} --request-timeout 10s get priorityclass ${preemptibleClass.name} --ignore-not-found --output json`,
+  );
+
+function loginLines(host: LoginHost, user: string, knownAuthority: string | undefined): string {
+  return lines(
     `[ -e ${adminKubeconfig} ] || exit 0`,
     `openssl x509 -checkend 0 -noout -in ${pki}/apiserver.crt 2>/dev/null | sed -n 's/.*will expire/# expired/p'`,
     withoutCredential(host),

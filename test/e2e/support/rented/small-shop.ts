@@ -83,8 +83,8 @@ process.on("SIGTERM", () => process.exit());
 
 /** A Compose app with a web service, a worker and PostgreSQL, whose owner follows the guide to rented servers. */
 export class SmallShop extends ServerOwner {
-  constructor() {
-    super({});
+  constructor(name = "shop") {
+    super({}, name);
     // No daemon answers there, so quorum starts its own on the router.
     this.env = { DOCKER_HOST: `unix://${this.directory}/no.sock` };
   }
