@@ -30,7 +30,9 @@ async function dispatch(commands: Commands, [name, ...argv]: string[]): Promise<
       : argv;
   if (own.includes("--help") || own.includes("-h")) return print(helpOf(name, command, positionalsOf(own)));
   refuseConsumedByNpm(name, { options: [...new Set(usagesOf(name, command).flatMap(({ options }) => options))] }, argv);
-  return (await command.load())(argv);
+  const run = async (): Promise<number> => (await command.load())(argv);
+  if (!own.some((word) => word.startsWith("--config-file"))) return run();
+  return (await import("./prepared-namespace.ts")).inPreparedNamespace(name, own, run);
 }
 
 /** The fix for an unknown command, which may be another tool's word, a subcommand without its command, or a typo. */

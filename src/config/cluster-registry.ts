@@ -3,6 +3,7 @@ import { installsPolicyEnforcer } from "../plan/platform/index.ts";
 import { type Problem, problemAt } from "../plan/util/index.ts";
 import type { Sections } from "./checks.ts";
 import { tenantLogin } from "./tenant.ts";
+import { preparedPool } from "./prepared-namespace.ts";
 
 type Inputs = Pick<Sections, "images" | "controlPlane" | "registry" | "requestedParts" | "namespaces" | "cluster">;
 
@@ -23,7 +24,11 @@ export function withClusterRegistry(all: Inputs): Partial<Inputs> {
   if (tenantLogin(controlPlane) !== undefined && isOffered && all.registry === undefined)
     return {
       images: { ...images, registry: tenantRegistry(namespaces.apps) },
-      namespaces: { ...namespaces, registry: cluster?.offer?.registry?.namespace ?? namespaces.registry },
+      // A stack in a prepared namespace only reaches the proxy of its pool.
+      namespaces: {
+        ...namespaces,
+        registry: preparedPool() ?? cluster?.offer?.registry?.namespace ?? namespaces.registry,
+      },
     };
   if (!canHaveRegistry(all)) return {};
   const hosts = { ...controlPlane, hasRegistry: true };

@@ -8,12 +8,18 @@ import {
   stringsIn,
   withoutKeys,
 } from "../plan/util/index.ts";
+import { preparedNamespace, preparedPool } from "./prepared-namespace.ts";
 
 type Sections = Readonly<Record<string, unknown>>;
 
 export const ephemeralKey = "quorum:ephemeral";
 
-export const isEphemeral = (sections: Sections): boolean => sections[ephemeralKey] === true;
+export const isEphemeral = (sections: Sections): boolean =>
+  sections[ephemeralKey] === true || isMapping(sections[ephemeralKey]);
+
+/** The number of namespaces that an administrator prepares for the stacks of a template; undefined if each creates its own. */
+export const poolSize = (sections: Sections): number | undefined =>
+  mapOf(sections[ephemeralKey])["namespaces"] as number | undefined;
 
 /** The namespaces that a stack on a shared platform may create, with their suffixes. Those of the mesh are the platform's. */
 const suffixes = {
@@ -31,8 +37,11 @@ const suffixes = {
  *
  * @throws InputError with each value by which it could reach another stack's objects, data or requests
  */
-export function asEphemeral(sections: Sections, stack: string): Sections {
-  if (!isEphemeral(sections)) return sections;
+export function asEphemeral(written: Sections, stack: string): Sections {
+  if (!isEphemeral(written)) return written;
+  const hasPool = poolSize(written) !== undefined;
+  const sections = hasPool ? withoutKeys(written, "quorum:namespaces") : written;
+  const prepared = hasPool ? preparedNamespace() : undefined;
   refuse("the configuration of this ephemeral stack", sharedProblems(sections, stack));
   const over = (key: string, defaults: object, fixed: object = {}) => {
     const given = sections[key] ?? {};
@@ -46,9 +55,9 @@ export function asEphemeral(sections: Sections, stack: string): Sections {
     "quorum:platform": "shared",
     ...over(
       "quorum:namespaces",
-      mapValues(suffixes, (suffix) => `${stack}${suffix}`),
+      mapValues(suffixes, (suffix) => `${prepared ?? stack}${suffix}`),
     ),
-    ...over("quorum:storage", {}, { retain: false }),
+    ...over("quorum:storage", {}, { retain: false, ...(prepared !== undefined && { className: preparedPool() }) }),
     ...Object.fromEntries(entries.map((key) => [key, mapValues(mapOf(sections[key]), withoutKeptData)])),
   };
 }
@@ -123,5 +132,26 @@ function sharedProblems(sections: Sections, stack: string): Problem[] {
           }),
         ]
       : [];
-  return [...hosts, ...names, ...volumes, ...wide];
+  return [
+    ...hosts,
+    ...names,
+    ...volumes,
+    ...wide,
+    ...(poolSize(sections) === undefined ? [] : preparedProblems(sections)),
+  ];
+}
+
+/** The settings that a prepared namespace would reject halfway through a deployment. */
+function preparedProblems(sections: Sections): Problem[] {
+  const rule = "a stack in a prepared namespace has no other namespace, privileges or public ports";
+  return ["quorum:services", "quorum:jobs", "quorum:manifests", "quorum:charts"].flatMap((section) =>
+    Object.entries(mapOf(sections[section])).flatMap(([name, entry]) =>
+      Object.entries(mapOf(entry))
+        .filter(
+          ([key, value]) =>
+            ["podSecurity", "expose", "namespace"].includes(key) && value !== "restricted" && value !== false,
+        )
+        .map(([key]) => problemAt(`${section}.${name}.${key}`, { value: "set", rule, fix: "set it to null" })),
+    ),
+  );
 }

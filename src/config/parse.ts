@@ -59,6 +59,7 @@ import { withClusterRegistry } from "./cluster-registry.ts";
 import { type MeasuredRequests, measuredRequests } from "../plan/capacity/index.ts";
 import { withOwnerDefaults, withSharedMonitoring } from "./shared-monitoring.ts";
 import { withTenantIngress } from "./tenant-ingress.ts";
+import { preparedNamespace } from "./prepared-namespace.ts";
 
 export { imageCatalog } from "./catalog.ts";
 
@@ -70,6 +71,8 @@ export interface Config extends Omit<Sections, "requestedParts" | "scrapeJobs"> 
   readonly measuredRequests?: MeasuredRequests;
   /** Whether the stack is deleted as a whole, such as that of a pull request. @default false */
   readonly ephemeral?: boolean;
+  /** Whether an administrator has prepared its only namespace, with the limits and the policies. @default false */
+  readonly prepared?: boolean;
   /** Keys of the volumes, manifests and charts that say `backup: false`, which is also the default. */
   readonly withoutBackup: readonly string[];
   readonly images: Omit<Images, "builds"> & {
@@ -164,6 +167,7 @@ export function parseConfig(given: Raw, options: ParseOptions = {}): Config {
       measuredRequests: measuredRequests(known, raw),
     }),
     ...(raw["ephemeral"] === true && { ephemeral: true }),
+    ...(isMapping(raw["ephemeral"]) && { ephemeral: true, prepared: all.namespaces.apps === preparedNamespace() }),
     withoutBackup: withoutBackup(raw),
     warnings: [...warnings, ...rawConfigWarnings(raw), ...databaseWarnings(known), ...plainClientWarnings(known)],
     dataWarnings: [...ignoredBackups(raw), ...databaseWarnings(known)],

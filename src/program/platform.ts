@@ -13,7 +13,13 @@ import {
 import { stackBackups, workloadEntries } from "../plan/workloads/index.ts";
 import { limitsCriticalPods } from "../plan/cluster/index.ts";
 import { challengeNamespaceRoles, planNetworkPolicies, tenantRoutesPolicy } from "../plan/connections/index.ts";
-import { type AppNamespaceRole, type Call, type NamespaceRole, namespaceRoleOf } from "../plan/calls/index.ts";
+import {
+  type AppNamespaceRole,
+  type Call,
+  emptyGraph,
+  type NamespaceRole,
+  namespaceRoleOf,
+} from "../plan/calls/index.ts";
 import { partPriorityClass, partsWithIngress } from "../plan/catalog/index.ts";
 import { planSecurity } from "../plan/security/index.ts";
 import {
@@ -60,7 +66,9 @@ export interface Platform {
 
 /** Namespaces, access, policies, generated secrets and storage. */
 export function createPlatform(context: StackContext): Platform {
-  const { stack, config, provider, images, connections } = context;
+  const { stack, config, provider, images } = context;
+  // A prepared namespace has its limits, roles and policies already.
+  const connections = { ...context.connections, ...(config.prepared === true && { ...emptyGraph, places: [] }) };
   const enforced = installsPolicyEnforcer(config.controlPlane);
   const { controller, servesTenants, offered } = config.ingress;
   const routed = routedNamespaceRoles(offered, connections.connections);
@@ -82,7 +90,10 @@ export function createPlatform(context: StackContext): Platform {
       hasLowPriority: hasLowPriority(config),
       offer: planOffer(config, stack),
       pull: config.images.pull,
-      otherPulls: config.monitoring.metricsServer.enabled || enforced ? { system: "kube-system" } : {},
+      otherPulls: {
+        ...((config.monitoring.metricsServer.enabled || enforced) && { system: "kube-system" }),
+        ...(config.prepared === true && { apps: config.namespaces.apps }),
+      },
     },
     { provider },
   );
@@ -101,7 +112,8 @@ export function createPlatform(context: StackContext): Platform {
     { provider },
   );
   if (enforced) new PolicyEnforcer("policy-enforcer", { image: images.thirdParty(policyEnforcer) }, { provider });
-  const nameOf = (namespaceRole: NamespaceRole) => policies.nameOf(namespaceRole);
+  const nameOf = (namespaceRole: NamespaceRole) =>
+    config.prepared === true ? pulumi.output(config.namespaces[namespaceRole]) : policies.nameOf(namespaceRole);
   if (offered !== undefined)
     for (const place of routed) grantRoutes(`routes-${place}`, nameOf(place), offered.namespace, { provider });
   const generated = new Map<NamespaceRole, pulumi.Output<string>>();

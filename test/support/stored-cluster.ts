@@ -141,10 +141,12 @@ export function matches({ kind, metadata }: StoredObject, args: readonly string[
   return (
     (name.startsWith("-") || name === metadata.name) &&
     (option("-n", "--namespace") ?? metadata.namespace) === metadata.namespace &&
-    terms.every(([, label, value, values]) =>
-      Object.entries(labels).some(
-        ([key, own]) => key === label && ((value ?? values)?.split(",").includes(own) ?? true),
-      ),
+    terms.every(([, label = "", value, values]) =>
+      label.startsWith("!")
+        ? !(label.slice(1) in labels)
+        : Object.entries(labels).some(
+            ([key, own]) => key === label && ((value ?? values)?.split(",").includes(own) ?? true),
+          ),
     )
   );
 }

@@ -7,7 +7,7 @@ import { renderForReview } from "../../engine/session/render-program.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { programFile } from "../../program/project/entry-point.ts";
 import { type Account, type Role, roles } from "../../plan/security/index.ts";
-import { list, listOf, mapOf, parseJson, planTable, valueAt } from "../../plan/util/index.ts";
+import { count, list, listOf, mapOf, parseJson, planTable, valueAt } from "../../plan/util/index.ts";
 import { writePrivate } from "../../system/files.ts";
 import { pause } from "../../system/process.ts";
 import { openSession } from "../../operations/stack/open-engine.ts";
@@ -24,6 +24,10 @@ import { printJson, printLine } from "../../system/output.ts";
 import { revokeStateCredential } from "../../operations/access/state-credential.ts";
 import { offerOf } from "../../plan/platform/index.ts";
 import { usesClusterRegistry } from "../../plan/images/index.ts";
+import { ephemeralKey, isEphemeral, poolSize } from "../../config/ephemeral.ts";
+import { poolOf } from "../../operations/previews/find-namespace.ts";
+import { preparePool, removePool } from "../../operations/previews/prepare-pool.ts";
+import { namespacesOf } from "../../plan/previews/index.ts";
 
 const waitSeconds = 60;
 const stateHolder = "pulumi";
@@ -40,8 +44,11 @@ export async function credentials(argv: string[]): Promise<number> {
   const role = subcommand === "create" ? readRole(holder, options) : undefined;
   if (role !== undefined) checkRecipient(holder, options);
   const run = createRun(options);
+  const hasPool = poolSize(run.stack.sections()) !== undefined;
+  if (hasPool && role !== undefined && holder !== "deploy")
+    throw new Error(`the name is "${holder}", but the stacks in prepared namespaces have one account; use deploy`);
   if (!(await reachCluster(run, { mustKnow: true }))) throw undeployed(run);
-  const { config, kubectl } = await openStackCluster(run.stack, { mustOwn: true });
+  const { config, kubectl } = await openStackCluster(run.stack, { mustOwn: !hasPool });
   if (config.owner === undefined) throw undeployed(run);
   const id = { stack: run.stack.name, owner: config.owner };
   if (subcommand === "list") {
@@ -54,7 +61,11 @@ export async function credentials(argv: string[]): Promise<number> {
     { verb, resource: "secrets", namespace: systemNamespace },
   ]);
   const name = accountName(holder, id.stack, id.owner);
-  if (role !== undefined) await create(run, kubectl, { holder, name, role });
+  // The ServiceAccounts of its stacks would outlive the credential.
+  if (role === undefined && holder === "deploy" && isEphemeral(run.stack.sections()))
+    await removePool(run, kubectl, poolOf(run.stack));
+  if (role !== undefined && hasPool) await createForPool(run, kubectl, name);
+  else if (role !== undefined) await create(run, kubectl, { holder, name, role });
   else if (holder === stateHolder) await revokeStateCredential(run, kubectl);
   else if (await removeAccount(kubectl, name)) run.log(`stack ${id.stack} no longer has credentials for ${holder}`);
   else if (ciHolders.includes(holder)) run.log(`stack ${id.stack} has no credentials for ${holder}`);
@@ -66,8 +77,12 @@ export async function credentials(argv: string[]): Promise<number> {
   return 0;
 }
 
-const undeployed = ({ stack: { name } }: Run): Error =>
-  new Error(`stack ${name} is not deployed yet; run npx quorum up --stack ${name} once with your own account`);
+const undeployed = ({ stack }: Run): Error =>
+  new Error(
+    stack.sections()[ephemeralKey] === true
+      ? `${ephemeralKey} is true, but stacks that create their own namespaces need an administrator's account; set it to { namespaces: 3 }, and this command prepares that many`
+      : `stack ${stack.name} is not deployed yet; run npx quorum up --stack ${stack.name} once with your own account`,
+  );
 
 function readRole(holder: string, options: Options): Role {
   if (reservedNames.includes(holder)) throw new Error(`the name ${holder} is reserved for quorum; choose another`);
@@ -142,6 +157,20 @@ async function create(
   if (role === "deploy" && tenant?.registry !== undefined)
     run.log("it can also change the images of all stacks in the cluster's registry");
   run.log(`it does not expire; to end it: npx quorum credentials revoke ${holder} --stack ${stack}`);
+}
+
+async function createForPool(run: Run<Options>, kubectl: Kubectl, name: string): Promise<void> {
+  const { stack, out = "" } = run.options;
+  const pool = await preparePool(run, kubectl, name);
+  await writeAccount(kubectl, { name, role: "deploy", namespaces: [], resources: [], isConfined: true });
+  writePrivate(out, await kubeconfigOf(kubectl, name));
+  run.log(`${out} can deploy ${count(pool.size, "stack")} at a time, in ${list(namespacesOf(pool))}`);
+  run.log(
+    "store it as the secret KUBECONFIG of the environment ephemeral, and delete the file; docs/delivery/previews.md says what every branch can then do",
+  );
+  run.log(
+    `it does not expire; to end it, and delete these stacks: npx quorum credentials revoke deploy --stack ${stack}`,
+  );
 }
 
 function describe(role: Role, namespaces: readonly string[] | undefined): string {

@@ -13,6 +13,7 @@ import { printLine } from "../../system/output.ts";
 import { createRun } from "../create-run.ts";
 import { requireDeployAccess } from "../../operations/access/deploy-access.ts";
 import { unshareReleases } from "../../operations/access/share-releases.ts";
+import { freeNamespace } from "../../operations/previews/reservations.ts";
 
 /** `npx quorum down`: deletes all objects that a stack created, except for protected and retained ones. */
 export async function down(argv: string[]): Promise<number> {
@@ -25,6 +26,7 @@ export async function down(argv: string[]): Promise<number> {
   await destroy(run);
   await unshareReleases(run);
   await removeReleases(run);
+  await freeNamespace(run);
   return 0;
 }
 

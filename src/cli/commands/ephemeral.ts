@@ -1,6 +1,6 @@
 import { ownerLabel } from "../../../components/platform/managed-labels.ts";
-import { isEphemeral } from "../../config/ephemeral.ts";
-import { releaseLabel, systemNamespace } from "../../engine/inventory/inventory.ts";
+import { isEphemeral, poolSize } from "../../config/ephemeral.ts";
+import { releaseLabel, recordsNamespace } from "../../engine/inventory/inventory.ts";
 import { getMany } from "../../engine/kubernetes/read-objects.ts";
 import { attempt, planTable } from "../../plan/util/index.ts";
 import { describeFailure, Interrupted } from "../../system/errors.ts";
@@ -13,6 +13,9 @@ import { parseRelease, releaseNumberOf, shortCommit } from "../../operations/rec
 import type { Run } from "../../operations/stack/run.ts";
 import { down } from "./down.ts";
 import { createRun } from "../create-run.ts";
+import { usePool } from "../../operations/previews/find-namespace.ts";
+import { listReservations } from "../../operations/previews/reservations.ts";
+import { inPreparedNamespace } from "../prepared-namespace.ts";
 
 /** An ephemeral stack, by its last release. */
 interface Ephemeral {
@@ -35,6 +38,7 @@ export async function ephemeral(argv: string[]): Promise<number> {
     throw new Error(
       `${file} does not have quorum:ephemeral: true; select the file of such stacks, as with --stack preview`,
     );
+  using _pool = poolSize(run.stack.sections()) === undefined ? undefined : usePool(run.stack);
   const stacks = (await findEphemeral(run)).filter(({ time }) => age === undefined || Date.parse(time) <= before);
   if (options.json) printJson({ stacks });
   else if (stacks.length === 0) printLine(`no ephemeral stack${age === undefined ? "" : ` is older than ${age}`}`);
@@ -51,17 +55,14 @@ export async function ephemeral(argv: string[]): Promise<number> {
   const passed = flagsOf({ engine: options.engine, context: options.context });
   let code = 0;
   // One that cannot be deleted must not keep the others.
-  for (const { stack } of stacks)
-    await down([
-      `--stack=${stack}`,
-      `--config-file=${file}`,
-      ...passed,
-      ...(options.yes === true ? ["--yes"] : []),
-    ]).catch((error: unknown) => {
+  for (const { stack } of stacks) {
+    const args = [`--stack=${stack}`, `--config-file=${file}`, ...passed, ...(options.yes === true ? ["--yes"] : [])];
+    await inPreparedNamespace("down", args, () => down(args)).catch((error: unknown) => {
       if (error instanceof Interrupted) throw error;
       printToStderr(`stack ${stack} was not deleted: ${describeFailure(error, false)}`);
       code = 1;
     });
+  }
   return code;
 }
 
@@ -76,14 +77,25 @@ function readAge(text: string): number {
 async function findEphemeral({ stack }: Run): Promise<Ephemeral[]> {
   const { config, kubectl } = await openStackCluster(stack);
   if (config.owner === undefined) return [];
-  const stored = await getMany(kubectl, "configmaps", systemNamespace, `${releaseLabel},${ownerLabel}=${config.owner}`);
+  const stored = await getMany(
+    kubectl,
+    "configmaps",
+    recordsNamespace(),
+    `${releaseLabel},${ownerLabel}=${config.owner}`,
+  );
   const latestFirst = stored.sort((a, b) => releaseNumberOf(b) - releaseNumberOf(a));
-  return [...Map.groupBy(latestFirst, ({ metadata }) => metadata.labels?.[releaseLabel] ?? "")]
-    .flatMap(([name, [object]]) => {
+  const released = [...Map.groupBy(latestFirst, ({ metadata }) => metadata.labels?.[releaseLabel] ?? "")].flatMap(
+    ([name, [object]]) => {
       const latest = object && attempt(() => parseRelease(object));
       return latest && isEphemeral(latest.config)
         ? [{ stack: name, time: latest.time, commit: latest.commit, result: latest.result }]
         : [];
-    })
-    .sort((a, b) => a.time.localeCompare(b.time));
+    },
+  );
+  // A stack whose first build has failed has no release, but holds a namespace.
+  const reserved = poolSize(stack.sections()) === undefined ? [] : await listReservations(kubectl, recordsNamespace());
+  const unreleased = reserved
+    .filter((each) => !released.some((other) => other.stack === each.stack))
+    .map((each) => ({ stack: each.stack, time: each.time, commit: undefined, result: "not deployed" }));
+  return [...released, ...unreleased].sort((a, b) => a.time.localeCompare(b.time));
 }

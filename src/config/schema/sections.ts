@@ -14,10 +14,16 @@ import { policySchema } from "./policy.ts";
 import { registrySchema } from "./registry.ts";
 import { securitySchema } from "./security.ts";
 import { serviceName, serviceSchema } from "./services.ts";
-import { flag, list, localName, named, text, textOr } from "./shapes.ts";
+import { flag, forms, integer, list, localName, mapping, named, text, textOr } from "./shapes.ts";
 import { backupSchema, consentSchema, storageSchema } from "./storage.ts";
 
 const baseFile = text("a file with a stack's settings", "base.yaml", localName);
+
+const prepared = mapping({
+  namespaces: integer(1, 50, 3).describe(
+    "Number of namespaces that `credentials create deploy` prepares, and so of stacks at a time. Its credential is confined to them. See [docs/delivery/previews.md](docs/delivery/previews.md).",
+  ),
+});
 
 /** Every section of the configuration: `quorum:<name>` in Pulumi.<stack>.yaml. */
 export const sections = {
@@ -26,7 +32,7 @@ export const sections = {
     .describe(
       "Files whose sections this one overrides, relative to it; `${stack}` in them and in it is the stack's name. See [docs/delivery/environments.md](docs/delivery/environments.md#share-settings-between-stacks).",
     ),
-  ephemeral: flag()
+  ephemeral: forms([flag(), prepared], (value) => (typeof value === "object" ? prepared : flag()))
     .optional()
     .describe(
       "Whether stacks of this file are deleted as a whole, like those of pull requests: they get their own namespaces, and no backups. See [docs/delivery/environments.md](docs/delivery/environments.md#an-environment-for-each-pull-request).",

@@ -158,6 +158,11 @@ export class RegistryConnection implements Disposable {
     return images;
   }
 
+  /** Deletes images, but leaves their layers to the next garbage collection. */
+  async unlist(images: readonly ListedImage[]): Promise<void> {
+    for (const { path, digest } of images) await this.#repository(path).deleteManifest(digest);
+  }
+
   /**
    * Deletes images, and the layers that only they have. The caller must hold the stack's Lease.
    *
@@ -167,7 +172,7 @@ export class RegistryConnection implements Disposable {
     if ((await heldLeases(this.#kubectl)).length > 1) return false;
     await using _lease = await Lease.acquire(this.#kubectl, collection);
     if ((await heldLeases(this.#kubectl)).length > 2) return false;
-    for (const { path, digest } of images) await this.#repository(path).deleteManifest(digest);
+    await this.unlist(images);
     const command = ["registry", "garbage-collect", registryConfigFile];
     const { code, stderr } = await this.#kubectl.exec(["-n", this.#namespace, clusterRegistry.pod, "--", ...command]);
     if (code !== 0) throw new Error(`the registry's garbage collection failed: ${lastLines(stderr, 1).join("")}`);

@@ -4,6 +4,7 @@ import { isOurs, type StackHome } from "./stack-home.ts";
 import type { InventoryEntry } from "./inventory.ts";
 import { hasReason, type Kubectl } from "../kubernetes/kubectl.ts";
 import { type DesiredObject, groupOf, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
+import { preparedNamespace } from "../../config/prepared-namespace.ts";
 
 /** Kinds of which a stack may have objects that are no longer in its program. */
 const commonKinds = Object.entries({
@@ -68,6 +69,8 @@ export async function findLabelled(
   stack: string,
   desired: readonly DesiredObject[],
 ): Promise<KubeObject[]> {
+  // A stack gets a prepared namespace empty, and its account cannot list what is outside.
+  if (preparedNamespace() !== undefined) return [];
   const kinds = new Map(
     [...commonKinds, ...desired.map(({ object }) => object)].map(({ apiVersion, kind }) => [
       `${groupOf(apiVersion)}/${kind}`,

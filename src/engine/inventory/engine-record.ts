@@ -5,7 +5,7 @@ import { getPermitted } from "../kubernetes/read-objects.ts";
 import type { KubeObject, ObjectIdentity } from "../runtime/objects.ts";
 import { isPulumiManaged } from "./adopt.ts";
 import type { StackClaim } from "./find-home.ts";
-import { engineLabel, inventoryIdentity, systemNamespace, systemNamespaceObject } from "./inventory.ts";
+import { engineLabel, inventoryIdentity, recordsNamespace, systemNamespaceObject } from "./inventory.ts";
 import { isOurs, plainHome } from "./stack-home.ts";
 import { removeSystemNamespace } from "./system-namespace.ts";
 
@@ -74,7 +74,7 @@ export async function markPulumiStack(kubectl: Kubectl, claim: Claim, backend: s
   };
   const data = { format, ...(backend !== undefined && { backend }) };
   const write = () =>
-    kubectl.apply([{ apiVersion, kind, metadata: { name, namespace: systemNamespace, labels }, data }], {
+    kubectl.apply([{ apiVersion, kind, metadata: { name, namespace: recordsNamespace(), labels }, data }], {
       dryRun: false,
     });
   await write().catch(async (error: unknown) => {

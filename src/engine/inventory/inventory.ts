@@ -4,7 +4,7 @@ import { ownerLabel } from "../../../components/platform/stack-labels.ts";
 import type { StackHome } from "./stack-home.ts";
 import { describe, identityOf, keyOf, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
 import type { Wave } from "../runtime/waves.ts";
-import { systemNamespace } from "../kubernetes/kubectl.ts";
+import { recordsNamespace, systemNamespace } from "../kubernetes/kubectl.ts";
 
 /** The cluster's record of an object that the stack has created. */
 export interface InventoryEntry extends ObjectIdentity {
@@ -29,7 +29,7 @@ export interface Inventory {
 /** Format 1 has no field `format` and no owner. Readers of format 1 can read format 2. */
 const format = "2";
 
-export { systemNamespace };
+export { recordsNamespace, systemNamespace };
 /** Marks the inventories of all stacks, so that the namespace is deleted with the last one. */
 export const inventoryLabel = "quorum.dev/inventory";
 /** Marks the stored releases of all stacks. */
@@ -49,7 +49,7 @@ export function inventoryIdentity(name: string): ObjectIdentity {
   return {
     apiVersion: "v1",
     kind: "ConfigMap",
-    namespace: systemNamespace,
+    namespace: recordsNamespace(),
     name: `quorum-inventory-${name.toLowerCase().replace(/_/g, "-")}`,
   };
 }

@@ -3,7 +3,7 @@ import type { Unwrap } from "@pulumi/pulumi";
 import { parseJson } from "../../plan/util/index.ts";
 import { machineToken, runIdentity, runIsDead } from "../../system/lock.ts";
 import { hasReason, type Kubectl, type KubectlCall, KubectlError } from "../kubernetes/kubectl.ts";
-import { inventoryIdentity, systemNamespace, systemNamespaceObject } from "./inventory.ts";
+import { inventoryIdentity, recordsNamespace, systemNamespaceObject } from "./inventory.ts";
 import { getOne, getPermitted } from "../kubernetes/read-objects.ts";
 
 const durationSeconds = 30;
@@ -33,7 +33,7 @@ export function isFree({ metadata, spec }: LeaseObject, now: number): boolean {
 
 /** The names of the Leases that runs of any stack now hold. */
 export async function heldLeases(kubectl: Kubectl): Promise<string[]> {
-  const all = (await getPermitted<LeaseObject>(kubectl, ["leases", "-n", systemNamespace])) ?? [];
+  const all = (await getPermitted<LeaseObject>(kubectl, ["leases", "-n", recordsNamespace()])) ?? [];
   return all.flatMap((lease) => (isFree(lease, Date.now()) ? [] : (lease.metadata.name ?? [])));
 }
 
@@ -176,7 +176,7 @@ function leaseObject(
     metadata: {
       ...metadata,
       name: leaseName(stack),
-      namespace: systemNamespace,
+      namespace: recordsNamespace(),
       ...(machine === undefined ? {} : { annotations: { [machineAnnotation]: machine } }),
     },
     spec: {
@@ -190,7 +190,7 @@ function leaseObject(
 }
 
 const read = (kubectl: Kubectl, stack: string, call?: KubectlCall) =>
-  getOne<LeaseObject>(kubectl, "lease", systemNamespace, leaseName(stack), call);
+  getOne<LeaseObject>(kubectl, "lease", recordsNamespace(), leaseName(stack), call);
 
 /** The written Lease, or the API server's error. */
 async function write(

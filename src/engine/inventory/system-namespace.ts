@@ -1,9 +1,10 @@
 import { isForbidden, type Kubectl } from "../kubernetes/kubectl.ts";
 import { getMany } from "../kubernetes/read-objects.ts";
-import { engineLabel, inventoryLabel, releaseLabel, systemNamespace } from "./inventory.ts";
+import { engineLabel, inventoryLabel, recordsNamespace, releaseLabel, systemNamespace } from "./inventory.ts";
 
 /** Deletes the namespace of inventories, releases and Leases with the cluster's last stack. */
 export async function removeSystemNamespace(kubectl: Kubectl, timeoutSeconds: number): Promise<void> {
+  if (recordsNamespace() !== systemNamespace) return;
   const items = await getMany(kubectl, "configmaps,leases", systemNamespace);
   const inUse = items.some(
     ({ kind, metadata }) =>

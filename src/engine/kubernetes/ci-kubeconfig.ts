@@ -5,6 +5,7 @@ import { fromHome } from "../../config/home-path.ts";
 import { attempt, listOf, mapOf, mapValues, parseYaml } from "../../plan/util/index.ts";
 import { writePrivate } from "../../system/files.ts";
 import { hasLoginFailed } from "../../system/ssh-login.ts";
+import { preparedPool } from "../../config/prepared-namespace.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -67,8 +68,11 @@ const textOf = ({ name, context, cluster, user }: Login, account = context["user
     "current-context": name,
   });
 
-const findAccount = (file: string, stack: string, owner: string): Login | undefined =>
-  readLogins(file).find(({ context }) => holderOf(String(context["user"]), stack, owner) !== undefined);
+function findAccount(file: string, stack: string, owner: string): Login | undefined {
+  // The stacks in prepared namespaces have the account of their template, and their pool is TEMPLATE-OWNER.
+  const name = preparedPool()?.slice(0, -owner.length - 1) ?? stack;
+  return readLogins(file).find(({ context }) => holderOf(String(context["user"]), name, owner) !== undefined);
+}
 
 /** The part of a kubeconfig that is for an account of the stack, whether CI or a person holds it; undefined if it has none. */
 export function readCiKubeconfig(file: string, stack: string, owner = ""): string | undefined {

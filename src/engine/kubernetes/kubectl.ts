@@ -14,9 +14,13 @@ export {
   KubectlError,
   NoResponseError,
 } from "../../system/kubectl-errors.ts";
+import { preparedPool } from "../../config/prepared-namespace.ts";
 
 /** The namespace of the inventories, Leases and releases of all stacks. */
 export const systemNamespace = "quorum-system";
+
+/** The same for the stack of this command. Stacks in prepared namespaces must not reach the records of the others. */
+export const recordsNamespace = (): string => preparedPool() ?? systemNamespace;
 
 export interface ApplyOptions {
   readonly dryRun: boolean;

@@ -1,6 +1,6 @@
 import { accountName, readCiKubeconfig } from "../../engine/kubernetes/ci-kubeconfig.ts";
 import { ownKubeconfig } from "../../engine/kubernetes/cluster-access.ts";
-import { systemNamespace } from "../../engine/kubernetes/kubectl.ts";
+import { recordsNamespace } from "../../engine/kubernetes/kubectl.ts";
 import { accessError } from "../../engine/kubernetes/require-access.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { ensureKubeconfig } from "../hosts/ensure-kubeconfig.ts";
@@ -23,7 +23,7 @@ export async function requireDeployAccess(run: Run): Promise<void> {
     if (account === undefined) return;
   } else if ((controlPlane.context ?? controlPlane.kubeconfig) === undefined) return;
   const { kubectl } = await openStackCluster(stack);
-  const lock = { verb: "create", resource: "leases.coordination.k8s.io", namespace: systemNamespace };
+  const lock = { verb: "create", resource: "leases.coordination.k8s.io", namespace: recordsNamespace() };
   if (!(await kubectl.denies(lock))) return;
   // The Pulumi CLI deploys without the Lease, and on own hosts with the credential in its state, whichever account CI has.
   const mayUsePulumi =

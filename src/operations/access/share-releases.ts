@@ -47,4 +47,4 @@ export async function unshareReleases(run: Run): Promise<void> {
 const nameOf = ({ stack }: Run): string => accountName(groupsHolder, stack.name, stack.config().owner ?? "");
 
 const groupsIn = ({ stack }: Run): string[] =>
-  [...new Set(Object.values(stack.config().security.access).flat())].sort();
+  stack.config().prepared === true ? [] : [...new Set(Object.values(stack.config().security.access).flat())].sort();

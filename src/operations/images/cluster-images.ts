@@ -117,11 +117,26 @@ export async function deleteOldImages({ stack, log }: Run): Promise<void> {
     // Another deployment may have ended before the Lease was taken.
     const used = (await released()) + (await workloadSpecs({ config, kubectl }));
     const unused = images.filter(({ digest }) => !used.includes(digest));
-    if (unused.length === 0 || !(await registry.delete(unused))) return;
+    if (unused.length === 0) return;
+    if (config.prepared === true) await registry.unlist(unused);
+    else if (!(await registry.delete(unused))) return;
     log(`deleted ${count(unused.length, "image")} that no kept release uses from the cluster's registry`);
   } catch (error) {
     if (error instanceof Interrupted) throw error;
     log(`warning: old images are not deleted this time: ${describeFailure(error, false)}`);
+  }
+}
+
+/** Deletes all images of a stack in a prepared namespace. If that fails, the next stack there does it. */
+export async function deletePreviewImages({ stack, log }: Run): Promise<void> {
+  const cluster = await openStackCluster(stack);
+  if (!usesClusterRegistry(cluster.config.images)) return;
+  try {
+    using registry = await RegistryConnection.open(cluster.kubectl, cluster.config.namespaces.registry);
+    await registry.unlist(await ownImages(registry, cluster));
+  } catch (error) {
+    if (error instanceof Interrupted) throw error;
+    log(`warning: the stack's images are not deleted yet: ${describeFailure(error, false)}`);
   }
 }
 

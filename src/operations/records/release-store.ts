@@ -1,5 +1,5 @@
 import { ownerLabel } from "../../../components/platform/stack-labels.ts";
-import { releaseLabel, systemNamespace, systemNamespaceObject } from "../../engine/inventory/inventory.ts";
+import { releaseLabel, recordsNamespace, systemNamespaceObject } from "../../engine/inventory/inventory.ts";
 import { hasReason, isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { getMany } from "../../engine/kubernetes/read-objects.ts";
 import { identityOf, type KubeObject, type ObjectIdentity } from "../../engine/runtime/objects.ts";
@@ -29,7 +29,7 @@ export interface StackId {
 /** The ConfigMaps of a stack's releases, the latest first. */
 export async function listReleases(kubectl: Kubectl, { stack, owner }: StackId): Promise<KubeObject[]> {
   if (owner === undefined) return [];
-  const stored = await getMany(kubectl, "configmaps", systemNamespace, selectorOf({ stack, owner }));
+  const stored = await getMany(kubectl, "configmaps", recordsNamespace(), selectorOf({ stack, owner }));
   return stored.sort((a, b) => releaseNumberOf(b) - releaseNumberOf(a));
 }
 

@@ -1,6 +1,6 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import { ownerLabel } from "../../../components/platform/stack-labels.ts";
-import { inventoryIdentity, releaseLabel, systemNamespace } from "../../engine/inventory/inventory.ts";
+import { inventoryIdentity, releaseLabel, recordsNamespace } from "../../engine/inventory/inventory.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { attempt, isMapping, list, parseJson } from "../../plan/util/index.ts";
 import { type Outline, outlineFormat } from "./outline.ts";
@@ -122,7 +122,7 @@ export function releaseObject(id: ReleaseOwner, { config, app, outline, ...relea
   return {
     apiVersion: "v1",
     kind: "ConfigMap",
-    metadata: metadataOf(id, release.number, systemNamespace),
+    metadata: metadataOf(id, release.number, recordsNamespace()),
     data: { format, "release.json": `${JSON.stringify({ ...release, isWhole }, null, 2)}\n` },
     binaryData: { [configKey]: packed(config), ...(outline && { [outlineKey]: packed(outline) }) },
   };
@@ -175,6 +175,6 @@ export function parseRelease(object: KubeObject): Release {
     };
   }
   throw new Error(
-    `release ${number} cannot be read; delete it: kubectl delete configmap ${name} -n ${systemNamespace}`,
+    `release ${number} cannot be read; delete it: kubectl delete configmap ${name} -n ${recordsNamespace()}`,
   );
 }

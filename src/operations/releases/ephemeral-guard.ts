@@ -1,5 +1,6 @@
+import { basename } from "node:path";
 import { ownerLabel, stackLabel } from "../../../components/platform/managed-labels.ts";
-import { isEphemeral } from "../../config/ephemeral.ts";
+import { isEphemeral, poolSize } from "../../config/ephemeral.ts";
 import { getPermitted } from "../../engine/kubernetes/read-objects.ts";
 import { list, withoutKeys } from "../../plan/util/index.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
@@ -11,6 +12,11 @@ export async function guardEphemeral({ stack, options }: Run): Promise<void> {
   if (!isEphemeral(stack.sections())) return;
   const refuse = (reason: string) => new Error(`stack ${stack.name} is ephemeral, but ${reason}; nothing was changed`);
   if (options.existing === "mine") throw refuse("--existing mine would take objects that it has not created");
+  if (stack.config().prepared === true) return;
+  if (poolSize(stack.sections()) !== undefined)
+    throw refuse(
+      `only quorum's commands with --stack pr-NUMBER --config-file ${basename(stack.options.source.file)} get a prepared namespace`,
+    );
   const { config, kubectl } = await openStackCluster(stack);
   const [latest] = await readReleases(kubectl, { stack: stack.name, owner: config.owner });
   if (latest !== undefined && !isEphemeral(latest.config)) throw refuse("a stack of that name runs, which is not");

@@ -2,7 +2,12 @@ export { skipAwait } from "./ingress-annotations.ts";
 export { type IngressConfig, ingressProblems, tlsPortProblem } from "./ingress-checks.ts";
 export { ingressHints } from "./ingress-hints.ts";
 export * from "./ingress.ts";
-export { ignoredAnnotationWarnings, ignoredProtection, usesTraefik } from "./traefik-annotations.ts";
+export {
+  ignoredAnnotationWarnings,
+  ignoredProtection,
+  supportedAnnotations,
+  usesTraefik,
+} from "./traefik-annotations.ts";
 export { acmeProblems } from "./acme-checks.ts";
 export { certManagerImages, certManagerMetricsPort, certManagerObjects, certManagerValues } from "./cert-manager.ts";
 export {

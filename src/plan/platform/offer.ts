@@ -12,6 +12,8 @@ export type Offer = ValueOf<typeof offerSchema>;
 export const offerAnnotation = "quorum.dev/offer";
 /** Label of each namespace of a tenant. */
 export const tenantLabel = "quorum.dev/tenant";
+/** Label of the namespaces that are prepared for ephemeral stacks, and of their policies, with the name of their pool. */
+export const previewLabel = "quorum.dev/preview";
 
 /** The ConfigMap that a tenant has while it is deployed, with the keys of `usedParts`. Its namespaces may be retained for longer. */
 export const tenantRecord = "quorum-tenant";

@@ -21,6 +21,8 @@ export interface Account {
   readonly ownsCluster?: boolean;
   /** Set for a tenant: its namespace of apps, and that of the owner's registry if it uses it. */
   readonly tenant?: { readonly apps: string; readonly registry: string | undefined } | undefined;
+  /** Whether every branch can use it, so that it must not read the records of other stacks. @default false */
+  readonly isConfined?: boolean;
 }
 
 const rbac = "rbac.authorization.k8s.io";
@@ -31,6 +33,14 @@ const clusterFacts: readonly Rule[] = [
   { apiGroups: [""], resources: ["namespaces", "nodes"], verbs: read },
   { apiGroups: ["storage.k8s.io"], resources: ["storageclasses"], verbs: read },
   { apiGroups: ["networking.k8s.io"], resources: ["ingressclasses"], verbs: read },
+];
+
+/** The same without nodes, whose status has the digests of all images. */
+const confinedFacts: readonly Rule[] = [
+  { apiGroups: [""], resources: ["namespaces"], verbs: read },
+  { apiGroups: ["storage.k8s.io"], resources: ["storageclasses"], verbs: read },
+  { apiGroups: ["networking.k8s.io"], resources: ["ingressclasses"], verbs: read },
+  { apiGroups: ["scheduling.k8s.io"], resources: ["priorityclasses"], verbs: read },
 ];
 
 /** What identifies a cluster. */
@@ -69,7 +79,8 @@ const registryRules: readonly Rule[] = [
   { apiGroups: [""], resources: ["pods/portforward", "pods/exec"], verbs: ["get", "create"] },
 ];
 
-function rulesInCluster({ role, ownsCluster = false, tenant }: Account): readonly Rule[] {
+function rulesInCluster({ role, ownsCluster = false, tenant, isConfined = false }: Account): readonly Rule[] {
+  if (isConfined) return confinedFacts;
   if (role === "deploy" || role === "preview")
     return [...clusterFacts, ...(tenant === undefined ? [] : tenantRules(role, tenant.apps))];
   return role === "operator" && ownsCluster ? clusterRules : [clusterIdentity];
@@ -125,7 +136,8 @@ export function accountObjects(account: Account): ChartObject[] {
   };
   return [
     ...(groups === undefined ? token : []),
-    ...grant(systemNamespace, systemRules(role)),
+    // Accounts are listed by this binding, so it exists even without rules.
+    ...grant(systemNamespace, account.isConfined === true ? [] : systemRules(role)),
     ...grant(undefined, rulesInCluster(account), `${name}.cluster`),
     ...(role === "deploy" && account.tenant?.registry !== undefined
       ? grant(account.tenant.registry, registryRules)

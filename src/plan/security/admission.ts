@@ -75,7 +75,7 @@ const pods = (operations: readonly string[], resources: readonly string[] = ["po
 const imageRules = pods(["CREATE", "UPDATE"], ["pods", "pods/ephemeralcontainers"]);
 
 /** Every image of a pod, those of volumes included. */
-function imagesOf(pod: "object" | "oldObject"): string {
+export function imagesOf(pod: "object" | "oldObject"): string {
   const containers = ["containers", "initContainers", "ephemeralContainers"].map(
     (field) => `(has(${pod}.spec.${field}) ? ${pod}.spec.${field}.filter(c, has(c.image)).map(c, c.image) : [])`,
   );

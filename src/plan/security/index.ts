@@ -1,6 +1,12 @@
 export * from "./access-roles.ts";
 export { admissionWarnings } from "./admission-warnings.ts";
-export { type AdmissionInputs, admissionPolicies, type AdmissionPolicyPlan, clusterWideName } from "./admission.ts";
+export {
+  type AdmissionInputs,
+  admissionPolicies,
+  type AdmissionPolicyPlan,
+  clusterWideName,
+  imagesOf,
+} from "./admission.ts";
 export { ownExceptions } from "./exceptions.ts";
 export {
   digestsLabel,

@@ -1,0 +1,3 @@
+import type { Server } from "node:http";
+
+export function createProxy(registry: string, prefix: string): Server;
