@@ -2,7 +2,13 @@ import { shippedRules } from "../../../components/monitoring/alert-rules.ts";
 import { hostnamesOf } from "../../plan/ingress/index.ts";
 import { ingressBackends } from "../../plan/monitoring/rules/index.ts";
 import type { ScrapeJob } from "../../plan/monitoring/scrape/index.ts";
-import { ownerJob, tenantRules, tenantsJob, withoutTenants } from "../../plan/monitoring/tenants/index.ts";
+import {
+  ownerJob,
+  tenantRules,
+  tenantsJob,
+  withoutTenants,
+  withoutUnusedMetrics,
+} from "../../plan/monitoring/tenants/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
 
@@ -28,5 +34,5 @@ export function withFederation(
     backends: ingressBackends(config).map(({ backend }) => backend),
     hostnames: Object.values(config.services).flatMap(({ ingress }) => (ingress ? hostnamesOf(ingress) : [])),
   });
-  return { jobs: [...jobs, job], rules: tenantRules(rules) };
+  return { jobs: [...withoutUnusedMetrics(jobs, rules), job], rules: tenantRules(rules) };
 }

@@ -42,7 +42,7 @@ export interface Discovery {
   readonly role: "pod" | "endpointslice" | "node" | "service";
   readonly attach_metadata?: { readonly namespace: true };
   readonly namespaces?: { readonly names: readonly string[] };
-  readonly selectors?: readonly { readonly role: "pod" | "service"; readonly label?: string; readonly field: string }[];
+  readonly selectors?: readonly { readonly role: "pod" | "service"; readonly label: string; readonly field: string }[];
 }
 
 /** A rule on the labels of a target or of its series. */

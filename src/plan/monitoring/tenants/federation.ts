@@ -62,7 +62,13 @@ export function tenantsJob(offered: OfferedMonitoring, alerts: readonly string[]
     kubernetes_sd_configs: [
       {
         role: "service",
-        selectors: [{ role: "service", field: `metadata.name=${parts.prometheus.service}` }],
+        selectors: [
+          {
+            role: "service",
+            label: `app=${parts.prometheus.pods.app}`,
+            field: `metadata.name=${parts.prometheus.service}`,
+          },
+        ],
         attach_metadata: { namespace: true },
       },
     ],
@@ -120,4 +126,15 @@ export function ownerJob(offered: OfferedMonitoring, { namespaces, backends, hos
     relabel_configs: [],
     metric_relabel_configs: [{ action: "labeldrop", regex: externalLabels }],
   };
+}
+
+/** Most series of a tenant would describe its Prometheus and its Alertmanager, so it keeps only those that its rules read. */
+export function withoutUnusedMetrics(jobs: readonly ScrapeJob[], rules: Readonly<Record<string, string>>): ScrapeJob[] {
+  const used = new Set(
+    Object.values(rules).flatMap((text) => text.match(/\b(alertmanager|process|prometheus)_\w+/g) ?? []),
+  );
+  const keep = { action: "keep", source_labels: ["__name__"], regex: [...used].sort().join("|") } as const;
+  return jobs.map((job) =>
+    ["alertmanager", "prometheus"].includes(job.job_name) ? { ...job, metric_relabel_configs: [keep] } : job,
+  );
 }

@@ -1,2 +1,2 @@
-export { ownerJob, tenantsJob } from "./federation.ts";
+export { ownerJob, tenantsJob, withoutUnusedMetrics } from "./federation.ts";
 export { tenantRules, withoutTenants } from "./separate-rules.ts";
