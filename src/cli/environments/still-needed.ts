@@ -34,6 +34,7 @@ export async function stillNeeded(stack: Stack, extension: Extension, own: OwnSe
   const small = services.flatMap(([name, { resources }]) =>
     isOffLocal && (resources.cpuMillis ?? 100) < 100 ? [name] : [],
   );
+  const addresses = cluster.offer?.ingress?.publicAddresses;
   const silence = isRemote ? silenceOf(config) : undefined;
   return [
     ...line(
@@ -43,7 +44,11 @@ export async function stillNeeded(stack: Stack, extension: Extension, own: OwnSe
     ...(config.images.registry === placeholderRegistry && cluster.registry === undefined
       ? [`registry: replace ${placeholderRegistry} in quorum:images.registry with one that the nodes can pull from`]
       : []),
-    ...line(own.hostnames, (names) => `hostnames: create DNS records for ${names}, or set others`),
+    ...line(
+      own.hostnames,
+      (names) =>
+        `hostnames: create DNS records for ${names}${addresses === undefined ? "" : ` (A ${addresses.join(", ")})`}, or set others`,
+    ),
     ...line(
       exposed,
       (names) =>

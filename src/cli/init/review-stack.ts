@@ -67,7 +67,7 @@ async function renderReachable(
 }
 
 function nextSteps(stack: string, config: Config): string[] {
-  const addresses = hostPortAddresses(config) ?? [];
+  const addresses = hostPortAddresses(config) ?? offerOf(config)?.ingress?.publicAddresses ?? [];
   const hostnames = acmeHostnames(config);
   return [
     ...hostnames.flatMap((name) => addresses.map((address) => `create the DNS record: ${name} A ${address}`)),

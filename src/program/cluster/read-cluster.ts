@@ -40,6 +40,7 @@ import {
 } from "./scrape-targets.ts";
 import { isForbidden } from "../../system/kubectl-errors.ts";
 import { readOffer } from "./read-offer.ts";
+import { certManagerChart } from "../../plan/ingress/index.ts";
 
 /** A property of the cluster that could not be read. */
 export interface UnreadFact {
@@ -113,6 +114,10 @@ export async function readCluster(
   const volumeClasses = once(async () =>
     classesOf(await items<LiveClass>("/apis/storage.k8s.io/v1/storageclasses"), "storageclass"),
   );
+  const offer = once(async () => {
+    const found = await readOffer(read);
+    return found?.stack === stack && (found.owner ?? owner) === (owner ?? found.owner) ? undefined : found;
+  });
   const finders: { readonly [Key in Fact]: () => Promise<ClusterRecordFile[Key]> } = {
     id: async () =>
       isToolContext(controlPlane?.context ?? "") ||
@@ -169,11 +174,13 @@ export async function readCluster(
       const webhooks = configurations.flatMap((configuration) => configuration.webhooks ?? []);
       return findIstio(read, webhooks);
     },
-    offer: async () => {
-      const found = await readOffer(read);
-      return found?.stack === stack && (found.owner ?? owner) === (owner ?? found.owner) ? undefined : found;
+    offer,
+    scrape: async () => {
+      const targets = await findTargets(read, await programs(), monitored, warn);
+      // The cluster's owner watches its own cert-manager, which admits no other Prometheus.
+      const hasIssuer = (await offer().catch(() => last?.offer))?.ingress?.issuer !== undefined;
+      return targets.filter(({ pods }) => !hasIssuer || pods?.namespace !== certManagerChart.namespace);
     },
-    scrape: async () => findTargets(read, await programs(), monitored, warn),
     monitoring: async () => findMonitoring(read, await lists.groups(), monitored.own, warn),
   };
   const found = (Object.keys(finders) as Fact[]).map(async (key) => {
