@@ -57,7 +57,7 @@ import { givenKeys, namesIn, type Raw } from "./values.ts";
 import { ignoredBackups, rawConfigWarnings } from "./warnings.ts";
 import { withClusterRegistry } from "./cluster-registry.ts";
 import { type MeasuredRequests, measuredRequests } from "../plan/capacity/index.ts";
-import { withOwnerDefaults, withSharedMonitoring } from "./shared-monitoring.ts";
+import { withoutOwnerTargets, withOwnerDefaults, withSharedMonitoring } from "./shared-monitoring.ts";
 import { withTenantIngress } from "./tenant-ingress.ts";
 import { preparedNamespace } from "./prepared-namespace.ts";
 
@@ -156,7 +156,7 @@ export function parseConfig(given: Raw, options: ParseOptions = {}): Config {
   refuse("the configuration of this stack", forUser(problems, respelled, stored));
   if (monitoring === undefined) throw new Error("a section of the configuration failed without a problem");
   const valid = { ...all, monitoring };
-  const facts = withAcmeTarget(found, all.ingress);
+  const facts = withAcmeTarget(withoutOwnerTargets(found, monitoring), all.ingress);
   const detected = facts && withDetected(valid, facts, { given: written, jobs });
   const known =
     detected === undefined ? valid : { ...valid, ...detected, monitoring: sized({ ...valid, ...detected }) };

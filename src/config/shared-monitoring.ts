@@ -3,6 +3,7 @@ import { offerOf, offersPlatform } from "../plan/platform/index.ts";
 import { accessPoints } from "../plan/urls/index.ts";
 import { isMapping, mapOf } from "../plan/util/index.ts";
 import type { Config } from "./parse.ts";
+import type { DetectedCluster } from "../plan/monitoring/scrape/index.ts";
 
 /** Enough for the default retention of 13,000 series. */
 const tenantStorageGiB = 2;
@@ -28,6 +29,18 @@ export function withOwnerDefaults(
       // Each Prometheus verifies the other with its own CA.
       ...(offered.issuer !== undefined && part("tls", { issuer: offered.issuer })),
     }),
+  };
+}
+
+/** The cluster's add-ons describe all stacks, so a tenant gets its share of their series from the owner. */
+export function withoutOwnerTargets(
+  found: DetectedCluster | undefined,
+  { fromOwner, prometheus }: Config["monitoring"],
+): DetectedCluster | undefined {
+  if (found === undefined || fromOwner !== true) return found;
+  return {
+    ...found,
+    scrape: found.scrape.filter(({ pods }) => prometheus.serviceMonitors.includes(pods?.namespace ?? "")),
   };
 }
 

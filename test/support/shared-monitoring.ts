@@ -30,7 +30,8 @@ const app = (name: string) => ({
 });
 
 function stackOf(sections: unknown, offer?: Offer) {
-  const cluster = clusterRecordSchema.parse({ format: 4, offer });
+  const scrape = [{ job: "cert-manager", pods: { namespace: "cert-manager", port: 9402 } }];
+  const cluster = clusterRecordSchema.parse({ format: 4, offer, scrape });
   const render = async () => {
     const objects = objectsOf(
       await runProgram(sections as Sections, { cluster: { record: cluster, file: "cluster.dev.yaml" } }),

@@ -11,6 +11,8 @@ import {
   type OwnTarget,
 } from "../../plan/monitoring/scrape/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
+import { tenantLabel } from "../../plan/platform/index.ts";
+import type { Metadata } from "../../plan/cluster/index.ts";
 
 /** Reads a path of the API server; undefined if nothing exists there. */
 export type ReadApiPath = <Value>(path: string) => Promise<Value | undefined>;
@@ -48,9 +50,16 @@ export function monitoredNamespaces({
   };
 }
 
-/** Finds pods of common cluster add-ons. */
+/** Finds pods of common cluster add-ons. A tenant's pod with such a label is none, and could otherwise write any series to the owner. */
 export async function findPrograms(read: ReadApiPath): Promise<readonly DetectedPod[]> {
-  return readItems(read, `/api/v1/pods?labelSelector=${encodeURIComponent(knownPrograms)}`);
+  const [pods, tenants] = await Promise.all([
+    readItems<DetectedPod>(read, `/api/v1/pods?labelSelector=${encodeURIComponent(knownPrograms)}`),
+    readItems<{ readonly metadata: Metadata }>(
+      read,
+      `/api/v1/namespaces?labelSelector=${encodeURIComponent(tenantLabel)}`,
+    ),
+  ]);
+  return pods.filter((pod) => !tenants.some(({ metadata }) => metadata.name === pod.metadata.namespace));
 }
 
 /** The ingress controllers among these pods. */

@@ -10,6 +10,7 @@ import { usedParts } from "../../../src/plan/platform/index.ts";
 import { accessPoints } from "../../../src/plan/urls/index.ts";
 import { sum } from "../../../src/plan/util/index.ts";
 import { shopAndBlog } from "../../support/shared-monitoring.ts";
+import { findPrograms } from "../../../src/program/cluster/scrape-targets.ts";
 
 it("a tenant with PostgreSQL, Redis and a receiver requests at most 100 MiB beside its own pods", async () => {
   const { blog } = shopAndBlog({}, { services: { cache: { image: "redis:8" } } });
@@ -78,6 +79,15 @@ it("a tenant has its own kube-state-metrics without fromOwner, or if the owner h
   expect([config.measuredRequests, planOutline(config).logStore]).toEqual([undefined, undefined]);
   const { blog } = shopAndBlog({ monitoring: { kubeStateMetrics: { enabled: false } } });
   expect(blog.config.monitoring.kubeStateMetrics.enabled).toBe(true);
+});
+
+it("only the owner scrapes the cluster's add-ons, and takes no pod of a tenant for one", async () => {
+  const { shop, blog } = shopAndBlog();
+  expect([shop, blog].map(({ config }) => config.monitoring.prometheus.scrape.length)).toEqual([1, 0]);
+  const pods = ["ingress", "preview-1"].map((namespace) => ({ metadata: { namespace } }));
+  const read = <Value>(path: string): Promise<Value> =>
+    Promise.resolve({ items: path.includes("/pods") ? pods : [{ metadata: { name: "preview-1" } }] } as Value);
+  expect(await findPrograms(read)).toEqual([pods[0]]);
 });
 
 it("an owner cannot set fromOwner", () => {
