@@ -25,7 +25,7 @@ import {
 import type { InjectionWebhook } from "../../plan/mesh/index.ts";
 import { countOf, isSelfSigned } from "../../plan/monitoring/scrape/index.ts";
 import { type ClusterRecordFile, recordFormat } from "../../config/record-file.ts";
-import { knownApis } from "../../plan/enums/index.ts";
+import { certManagerChart, knownApis } from "../../plan/enums/index.ts";
 import { isToolContext } from "../../local/tool-clusters.ts";
 import { readClusterId } from "./cluster-identity.ts";
 import { findMonitoring } from "../existing-monitoring.ts";
@@ -40,7 +40,6 @@ import {
 } from "./scrape-targets.ts";
 import { isForbidden } from "../../system/kubectl-errors.ts";
 import { readOffer } from "./read-offer.ts";
-import { certManagerChart } from "../../plan/ingress/index.ts";
 
 /** A property of the cluster that could not be read. */
 export interface UnreadFact {
