@@ -1,6 +1,6 @@
 import type { Config } from "../../config/parse.ts";
 import { pageImage } from "../../plan/catalog/index.ts";
-import { usesClusterRegistry } from "../../plan/images/index.ts";
+import { runsClusterRegistry } from "../../plan/images/index.ts";
 import { attempt, list, withoutKeys } from "../../plan/util/index.ts";
 import { buildSettings, refuseOtherBuilds } from "../../operations/releases/build-settings.ts";
 
@@ -8,6 +8,8 @@ export interface DeliveredStack {
   readonly name: string;
   /** Undefined if the stack file is invalid. */
   readonly images: Config["images"] | undefined;
+  /** The cluster whose registry has its builds; undefined for a registry outside. */
+  readonly cluster: string | undefined;
 }
 
 /** Stacks that one job of CI deploys, with the same images. */
@@ -51,11 +53,13 @@ export function buildWarnings(stack: DeliveredStack): string[] {
 }
 
 /** Whether `deliver` accepts the images of one stack for another, and its nodes can run them. */
-function canPromote({ name: from, images: built }: DeliveredStack, { name: stack, images }: DeliveredStack): boolean {
+function canPromote(earlier: DeliveredStack, { name: stack, images, cluster }: DeliveredStack): boolean {
+  const { name: from, images: built } = earlier;
   if (built === undefined || images === undefined) return true;
-  if (usesClusterRegistry(built) || usesClusterRegistry(images)) return false;
+  // Two owners have two clusters, even with one name.
+  if (earlier.cluster !== cluster || [built, images].every(runsClusterRegistry)) return false;
   const hasAll = Object.entries(withoutKeys(images.builds, pageImage)).every(([name, build]) => {
-    const source = built.registry === images.registry ? built.builds[name] : undefined;
+    const source = cluster !== undefined || built.registry === images.registry ? built.builds[name] : undefined;
     return source !== undefined && platformsOf(build).every((platform) => platformsOf(source).includes(platform));
   });
   return (

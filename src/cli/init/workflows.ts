@@ -13,6 +13,7 @@ import { runProcess } from "../../system/process.ts";
 import { isToolContext } from "../../local/tool-clusters.ts";
 import { stackNames } from "../options/choose-stack.ts";
 import { buildWarnings, type DeliveredStack, planWaves, runnerOf, type Wave } from "./delivery-waves.ts";
+import { registryCluster } from "../../config/cluster-registry.ts";
 
 const login = ".github/actions/login/action.yml";
 const deliver = ".github/workflows/quorum-deliver.yml";
@@ -80,6 +81,11 @@ export async function writeWorkflows(project: string): Promise<string[]> {
     ),
     ...(written.includes(deliver) ? deliveryLines(waves, branch) : []),
     ...[...stacks, template ?? []].flat().flatMap(buildWarnings),
+    ...(template === undefined
+      ? []
+      : [
+          `every branch can use the environment ephemeral; confine it with npx quorum credentials create deploy --stack ${template.name} (docs/delivery/previews.md)`,
+        ]),
     "the workflows need environment secrets, which private repositories lack on GitHub's Free plan; every branch can read a repository secret",
     `next: give GitHub the access to your cluster and registry, which ${login} describes (docs/delivery/delivery.md)`,
   ];
@@ -137,12 +143,12 @@ function findStacks(root: string): { stacks: DeliveredStack[]; template: Deliver
     throw new Error(
       `--github needs a stack whose cluster GitHub can reach, but there is ${all.length === 0 ? "none" : `only ${list(all.map(({ stack }) => stack))}, on this machine`}; add one with npx quorum new staging --context NAME --registry HOST, and run init --github again`,
     );
-  const withImages = (name: string): DeliveredStack => ({
-    name,
-    images: attempt(
-      () => parseValues(readStack(workspace, { stack: name, secrets: "placeholder", allowsTags: true })).images,
-    ),
-  });
+  const withImages = (name: string): DeliveredStack => {
+    const config = attempt(() =>
+      parseValues(readStack(workspace, { stack: name, secrets: "placeholder", allowsTags: true })),
+    );
+    return { name, images: config?.images, cluster: config && registryCluster(config) };
+  };
   const template = remote.find(({ values }) => isEphemeral(values));
   return { stacks: stacks.map(withImages), template: template && withImages(template.stack) };
 }

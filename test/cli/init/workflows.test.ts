@@ -53,6 +53,21 @@ test.each([
   expect(text).not.toContain("warning");
 });
 
+test.each([
+  ["shop", "staging"],
+  ["other", undefined],
+])("with a tenant in the cluster %s, production gets the images of %s", async (cluster, from) => {
+  const staging = {
+    "quorum:extends": "Pulumi.prod.yaml",
+    "quorum:platform": "shared",
+    "quorum:namespaces": { apps: "staging", monitoring: "staging-monitoring" },
+    "quorum:controlPlane": { mode: "existing", context: `kubernetes-admin@${cluster}` },
+  };
+  const { inputs, text } = await generate({ staging, prod: onServer() });
+  expect(inputs.map((each) => each["images-from"])).toEqual([undefined, from]);
+  expect(text).not.toContain("warning");
+});
+
 test("a stack gets the images of the last earlier one that has them", async () => {
   const { inputs } = await generate({ dev: onServer({ registry }), staging: onServer(), prod: onServer({ registry }) });
   expect(inputs.map((each) => each["images-from"])).toEqual([undefined, undefined, "dev"]);
