@@ -1,6 +1,7 @@
 import { withoutKubeconfig } from "../plan/util/index.ts";
 import { maskSecrets } from "./secret-values.ts";
 import { loginPrefix } from "./ssh-login.ts";
+import { stateAccount } from "../plan/enums/index.ts";
 
 /** The answers of an API server that callers act on, in kubectl's words. The first match counts. */
 const reasons = [
@@ -108,7 +109,8 @@ function aboutApiServer(lines: readonly string[]): string {
 /** Whether a missing permission suggests that the API server is starting: it was just down, or it refuses an administrator. */
 export function mayBeStarting(stderr: string, wasDown: boolean): boolean {
   const [, user] = /forbidden: User "([^"]+)" cannot /.exec(aboutApiServer(errorLines(stderr))) ?? [];
-  return user !== undefined && (wasDown || user === "kubernetes-admin" || user.startsWith(loginPrefix));
+  const administrators = ["kubernetes-admin", `system:serviceaccount:kube-system:${stateAccount}`];
+  return user !== undefined && (wasDown || administrators.includes(user) || user.startsWith(loginPrefix));
 }
 
 /** Whether the kubeconfig and the API server do not trust each other. */

@@ -6,6 +6,7 @@ import { writePrivate } from "./files.ts";
 import { isCi } from "./machine-facts.ts";
 import { packageRoot, projectRoot } from "./paths.ts";
 import { runProcess } from "./process.ts";
+import { stateAccount } from "../plan/enums/index.ts";
 
 /** The result of the last login over SSH, in a file beside the kubeconfig. `login-plugin.mjs` reads it too. */
 interface Login {
@@ -28,6 +29,8 @@ const day = 86_400_000;
 
 const cacheOf = (kubeconfig: string): string => `${kubeconfig}.login.json`;
 const textOf = (file: string): string => attempt(() => readFileSync(file, "utf8")) ?? "";
+
+const hasUser = (text: string, name: string): boolean => new RegExp(` user: ${name}$`, "m").test(text);
 
 export const isLogin = (text: string): boolean => text.includes(`user: ${loginUser}\n`);
 
@@ -67,7 +70,7 @@ export const hasLoginFailed = (kubeconfig: string): boolean =>
 export function isLoginDue(kubeconfig: string): boolean {
   const text = textOf(kubeconfig);
   if (isLogin(text)) return validLogin(kubeconfig) === undefined;
-  if (!/ user: (kubernetes-admin|quorum-pulumi)$/m.test(text)) return false;
+  if (!hasUser(text, "kubernetes-admin") && !hasUser(text, stateAccount)) return false;
   const [, data = ""] = /client-certificate-data: (\S+)/.exec(text) ?? [];
   const end = attempt(() => Date.parse(new X509Certificate(Buffer.from(data, "base64")).validTo)) ?? Infinity;
   const { failure, until } = readLogin(kubeconfig);
@@ -78,7 +81,7 @@ export function isLoginDue(kubeconfig: string): boolean {
 export async function repeatLogin(kubeconfig: string): Promise<boolean> {
   const text = validLogin(kubeconfig);
   // After a shared credential is refused, the next command asks the hosts, or Pulumi's state for its new token.
-  if (/ user: quorum-pulumi$/m.test(textOf(kubeconfig))) rmSync(kubeconfig, { force: true });
+  if (hasUser(textOf(kubeconfig), stateAccount)) rmSync(kubeconfig, { force: true });
   rmSync(cacheOf(kubeconfig), { force: true });
   if (text === undefined) return false;
   const [user] = listOf(mapOf(parseYaml(text, kubeconfig))["users"]);

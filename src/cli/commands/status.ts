@@ -83,14 +83,15 @@ export async function status(argv: string[]): Promise<number> {
   return report.workloads.some(({ problems }) => problems.length > 0) ? 1 : 0;
 }
 
-/** A full disk stops etcd, so the cluster cannot report it. */
+/** A full disk or a new address stops etcd, so the cluster cannot report either. */
 function withDiskHint(error: unknown, options: Options): unknown {
   if (!(error instanceof NoResponseError)) return error;
   const files = readUncheckedFiles(options);
   const { mode, local } = files === undefined ? {} : controlPlaneIn(files, options);
   if (mode !== "kubeadm" || local === true) return error;
   const hint = `a full disk also stops the API; check for one with npx quorum control-plane free-disk --show --stack ${options.stack}`;
-  return new NoResponseError(`${error.message}\n${hint}`);
+  const moved = `if the only server has a new address, set it, and run npx quorum control-plane resize --stack ${options.stack}`;
+  return new NoResponseError(`${error.message}\n${hint}\n${moved}`);
 }
 
 async function metricsOf(

@@ -2,3 +2,4 @@ export * from "./cluster-kinds.ts";
 export * from "./schema-defaults.ts";
 export * from "./delivery-tools.ts";
 export * from "./rule-names.ts";
+export * from "./state-account.ts";

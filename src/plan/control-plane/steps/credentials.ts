@@ -2,6 +2,7 @@ import { adminKubeconfig, pki, type PlannedHost, printKubeconfig, type StepConte
 import { otherStackLines } from "./host-owner.ts";
 import { lines, prelude, shellQuote, shellText } from "../../util/index.ts";
 import { preemptibleClass } from "../../catalog/index.ts";
+import { stateAccount } from "../../enums/index.ts";
 
 interface LoginHost {
   readonly address: string;
@@ -68,7 +69,7 @@ export function stateCredentialScript(host: PlannedHost): string {
 
 /** The same outside of a deployment. A new Secret of the same account would have the same token, so a revocation deletes the account. */
 export function replaceStateCredentialScript(context: StepContext, host: PlannedHost, revokes: boolean): string {
-  const remove = `kubectl --kubeconfig ${adminKubeconfig} --namespace kube-system delete serviceaccount,secret quorum-pulumi --ignore-not-found >&2`;
+  const remove = `kubectl --kubeconfig ${adminKubeconfig} --namespace kube-system delete serviceaccount,secret ${stateAccount} --ignore-not-found >&2`;
   return lines(
     prelude,
     otherStackLines(context, host),
