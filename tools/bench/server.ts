@@ -5,8 +5,9 @@ import { describeUse, platformUse, podUse } from "../../test/soak/support/pod-us
 import { fromGuide, SmallShop, smallServer } from "../../test/e2e/support/rented/small-shop.ts";
 import { type BenchOptions, median, timed } from "./measure.ts";
 import { type Row, spread } from "./table.ts";
+import { fromSharing, stagingSecrets } from "../../test/soak/support/shared-server/guide.ts";
 
-/** From a bare server to HTTPS, deployments of one changed line, and what the platform then requests and uses. */
+/** From a bare server to HTTPS, deployments of one changed line, what the platform then requests and uses, and a further stack. */
 export async function benchServer({ rounds = 3, log }: BenchOptions): Promise<Row[]> {
   const [internet, server, shop] = [new Internet(), smallServer(1), new SmallShop()];
   const stopped = existingHosts();
@@ -21,9 +22,9 @@ export async function benchServer({ rounds = 3, log }: BenchOptions): Promise<Ro
     await internet.start();
     await internet.startAccounts();
     await server.create();
-    internet.setRecords({ "shop.example.com": [server.address] });
+    internet.setRecords({ "shop.example.com": [server.address], "staging.example.com": [server.address] });
     log("init and the first up");
-    const init = await timed(() => shop.typed(fromGuide("quorum init")));
+    const init = await timed(() => shop.typed(`${fromGuide("quorum init")} --env-file .env`));
     await shop.adaptStack();
     const first = await timed(() => deploy("first"));
     const [changes, restarts]: [number[], number[]] = [[], []];
@@ -44,6 +45,7 @@ export async function benchServer({ rounds = 3, log }: BenchOptions): Promise<Ro
         measurement: pod.name,
         remark: describeUse(pod),
       })),
+      ...(await addStaging(shop, first)),
     ];
   } finally {
     await shop.discard();
@@ -51,6 +53,26 @@ export async function benchServer({ rounds = 3, log }: BenchOptions): Promise<Ro
     await internet.stop();
     if (stopped.length > 0) await succeed(["start"]);
   }
+}
+
+/** The time and the pods that a tenant adds. @param first the seconds of the same app's first deployment as the owner */
+async function addStaging(shop: SmallShop, first: number): Promise<Row[]> {
+  shop.write({ "../staging.env": stagingSecrets });
+  const written = await timed(() => shop.typed(fromSharing("new staging")));
+  const deployed = await timed(async () => {
+    await shop.typed(fromSharing("staging.env"));
+    await shop.curl("https://staging.example.com");
+  });
+  const pods = await podUse(shop, 60);
+  return [
+    { measurement: "new staging --from prod", seconds: written },
+    { measurement: "the first up of staging, until HTTPS answers", seconds: deployed, ratio: deployed / first },
+    {
+      measurement: "staging beside its app",
+      remark: describeUse(platformUse(pods.filter(({ namespace }) => namespace.includes("staging")))),
+    },
+    { measurement: "the platform with staging", remark: describeUse(platformUse(pods)) },
+  ];
 }
 
 /** What Kubernetes itself needs for such a deployment. */
