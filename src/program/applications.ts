@@ -31,6 +31,7 @@ import type { Platform } from "./platform.ts";
 import { ingressSplit, trafficArgs } from "./service-traffic.ts";
 import { isLookahead } from "../config/runner.ts";
 import { priorityPlatform } from "../plan/platform/index.ts";
+import { resourcesOnServer } from "./tenant.ts";
 
 type Service = StackContext["config"]["services"][string];
 
@@ -166,7 +167,7 @@ function waitingFor(resources: readonly pulumi.Resource[], platform: Platform): 
 function createService(
   name: string,
   service: Service & Pick<WorkloadArgs, "accountNamespace">,
-  { config, provider, images, connections }: StackContext,
+  { stack, config, provider, images, connections }: StackContext,
   platform: Platform,
   opts: pulumi.ComponentResourceOptions,
 ): Workload {
@@ -197,6 +198,7 @@ function createService(
       hostname: service.ingress && requestedHostname(service.ingress),
       throughGateway: service.ingress?.api === "HTTPRoute" && config.ingress.controller !== "istio",
       protocol: service.protocol ?? (isMeshed(config.mesh) ? "http" : undefined),
+      resources: resourcesOnServer(service, { stack, config }),
       priorityClassName: priorityClassOf(service.priority, priorityPlatform(config)),
       ...(service.traces && gateway),
       ...(byAgent &&

@@ -14,7 +14,7 @@ import { registryPort } from "../../local/local-registry.ts";
 import { isToolContext } from "../../local/tool-clusters.ts";
 import { sharesAddresses } from "../../plan/cluster/index.ts";
 import { alertSilence } from "../../plan/monitoring/rules/index.ts";
-import { platformProblems } from "../../plan/platform/index.ts";
+import { offerOf, platformProblems } from "../../plan/platform/index.ts";
 import { isMapping, list, listOf, mapOf, present, type Problem, stringsIn, valueAt } from "../../plan/util/index.ts";
 import { secretsInSections } from "../../operations/records/secret-keys.ts";
 import { usesClusterRegistry } from "../../plan/images/index.ts";
@@ -99,7 +99,11 @@ export function ownSettings(extension: Extension): OwnSettings {
   const named = cluster.controlPlane === undefined && { mode: "existing", context: cluster.context };
   const others = Object.fromEntries(entries.filter(([key]) => !key.startsWith("quorum:")));
   return {
-    sections: { controlPlane: { ...named, ...(cluster.login === undefined && mapOf(controlPlane)) }, ...patch },
+    sections: {
+      controlPlane: { ...named, ...(cluster.login === undefined && mapOf(controlPlane)) },
+      ...patch,
+      ...(offerOf(first.config) === undefined && cluster.offer && tenantSections(cluster.offer)),
+    },
     others: mapOf(mapSecrets(others, "", () => ({ secure: "unset" }))),
     hostnames,
     clusterWide,
