@@ -23,6 +23,10 @@ export interface ServiceIngressArgs extends Omit<IngressSettings, "basicAuth" | 
   readonly tls?:
     | { readonly secretName?: pulumi.Input<string> | undefined; readonly issuer?: pulumi.Input<string> | undefined }
     | undefined;
+  /** Hostnames of an Ingress that get no rule, as the annotation `from-to-www-redirect` redirects them. @default none */
+  readonly redirected?: readonly string[] | undefined;
+  /** Secret with the certificate of those that are not in `hostname`. @default that of `tls` */
+  readonly redirectSecretName?: string | undefined;
   /** Additional annotations of the object. @default none */
   readonly annotations?: Readonly<Record<string, pulumi.Input<string>>> | undefined;
   /** Namespace of the Service, and of all objects of this component. */
@@ -89,7 +93,7 @@ export class ServiceIngress extends pulumi.ComponentResource {
   }
 
   private rule(name: string, serviceName: pulumi.Input<string>, args: ServiceIngressArgs): void {
-    const { namespace, tls } = args;
+    const { namespace, tls, redirected = [], redirectSecretName } = args;
     const hostnames = hostnamesOf(args);
     const labels = { app: serviceName };
     const users = args.basicAuth && this.users(name, serviceName, namespace, args.basicAuth);
@@ -105,9 +109,19 @@ export class ServiceIngress extends pulumi.ComponentResource {
       ...basicAuth,
       ...protocolAnnotations(args.protocol),
     }));
+    const secretName = tls?.secretName ?? derive(serviceName, defaultSecret);
+    const unlisted = redirected.filter((host) => !hostnames.includes(host));
+    const certificates =
+      redirectSecretName === undefined
+        ? [{ hosts: [...hostnames, ...unlisted], secretName }]
+        : [
+            { hosts: hostnames, secretName },
+            { hosts: unlisted, secretName: redirectSecretName },
+          ];
+    const routed = hostnames.filter((host) => typeof host !== "string" || !redirected.includes(host));
     const specOf = (backend: pulumi.Input<string>) => ({
-      ...(tls && { tls: [{ hosts: hostnames, secretName: tls.secretName ?? derive(serviceName, defaultSecret) }] }),
-      rules: hostnames.map((host) => ({
+      ...(tls && { tls: certificates }),
+      rules: routed.map((host) => ({
         host,
         http: {
           paths: [{ path, pathType, backend: { service: { name: backend, port: { number: args.port } } } }],

@@ -1,13 +1,16 @@
+import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { namespaceRoleOf, type SecuredPods } from "../../src/plan/calls/index.ts";
 import {
   gatewayIssuer,
   gatewayListeners,
   hasPatterns,
+  hostnamesOf,
   type IngressSettings,
   patternHosts,
   routesOf,
   sharedCertificates,
+  splitPem,
   tlsSecretName,
 } from "../../src/plan/ingress/index.ts";
 import type { IngressPorts } from "../../src/plan/catalog/index.ts";
@@ -18,6 +21,7 @@ import { Gateway } from "../platform/gateway.ts";
 import type { IngressController } from "../platform/ingress-controller.ts";
 import { type GatewayReference, ServiceIngress, type ServiceIngressArgs } from "./ingress.ts";
 import { afterJobs } from "../platform/after-jobs.ts";
+import { mapValues } from "../../src/plan/util/index.ts";
 
 /** Service settings for external requests. */
 interface IngressService extends ReachedService, SecuredPods {
@@ -26,10 +30,14 @@ interface IngressService extends ReachedService, SecuredPods {
     (Pick<ServiceIngressArgs, "backends" | "canary"> & { readonly after: readonly pulumi.Resource[] }) | undefined;
   /** The Jobs that its Service waits for. Its routes wait too, as they name the port of that Service. @default none */
   readonly migrations?: readonly pulumi.Resource[] | undefined;
+  /** The hostnames that only redirect to it. @default none */
+  readonly redirected?: readonly string[] | undefined;
   readonly protocol?: ServiceIngressArgs["protocol"];
   readonly affinitySeconds?: number | undefined;
   readonly ingress?:
     | (Omit<IngressSettings, "basicAuth"> & {
+        readonly tls?:
+          (IngressSettings["tls"] & { readonly certificate?: pulumi.Input<string> | undefined }) | undefined;
         readonly basicAuth?: Readonly<Record<string, pulumi.Input<string>>> | undefined;
       })
     | undefined;
@@ -68,15 +76,31 @@ export class Ingresses extends pulumi.ComponentResource {
     const hosts = patternHosts(args.services);
     const gateway = routesOf(args.services).length > 0 ? this.gateway(name, args) : undefined;
     const certified = this.certificates(name, args);
-    for (const [service, { ingress, split, migrations = [], ...ports }] of Object.entries(args.services)) {
+    for (const [service, { ingress, split, migrations = [], redirected = [], ...ports }] of Object.entries(
+      args.services,
+    )) {
       if (ingress === undefined) continue;
       const { tls } = ingress;
       const namespace = args.elsewhere?.[service] ?? args.namespace;
+      const secretName =
+        tls?.certificate === undefined
+          ? tls?.secretName
+          : this.ownCertificate(service, { name: tlsSecretName(service, ingress), namespace }, tls.certificate);
+      // A name that is only implied may have no DNS record, which must not stop the renewal of the service's certificate.
+      const dnsNames = redirected.filter((host) => !hostnamesOf(ingress).includes(host));
+      const ofRedirect =
+        tls?.issuer === undefined || dnsNames.length === 0
+          ? undefined
+          : { dnsNames, namespace, issuer: tls.issuer, secretName: `${service}.redirect-tls` };
+      if (ofRedirect && certified.has(service))
+        certificate(`${name}-${ofRedirect.secretName}`, ofRedirect, { parent: this });
       new ServiceIngress(
         service,
         {
           ...ingress,
-          tls: tls && certified.has(service) ? { ...tls, issuer: undefined } : tls,
+          tls: tls && { secretName, issuer: certified.has(service) ? undefined : tls.issuer },
+          redirected,
+          redirectSecretName: ofRedirect?.secretName,
           namespace: split === undefined ? namespace : nameAfter(namespace, split.after),
           backends: split?.backends,
           canary: split?.canary,
@@ -92,6 +116,23 @@ export class Ingresses extends pulumi.ComponentResource {
       );
     }
     this.registerOutputs({});
+  }
+
+  /** @returns the name of the Secret, as an output that waits for it */
+  private ownCertificate(
+    service: string,
+    metadata: k8s.types.input.meta.v1.ObjectMeta,
+    value: pulumi.Input<string>,
+  ): pulumi.Output<string> {
+    const data = pulumi.secret(value).apply((pem) => {
+      // A render has only a placeholder. The last entry is the one from which the running value is read back.
+      const { chain = pem, key = pem } = splitPem(pem);
+      return mapValues({ "tls.crt": chain, "tls.key": key, "tls.pem": pem }, (text) =>
+        Buffer.from(text).toString("base64"),
+      );
+    });
+    const secret = { metadata: { ...metadata, labels: { app: service } }, type: "kubernetes.io/tls", data };
+    return new k8s.core.v1.Secret(`${service}-certificate`, secret, { parent: this }).metadata.name;
   }
 
   /**

@@ -25,6 +25,7 @@ const secrets = [
   "monitoring.zipkin.elasticsearch.password",
   "registry.htpasswd",
   "services.*.ingress.basicAuth.*",
+  "services.*.ingress.tls.certificate",
   "services.*.secrets.env.*",
   "services.*.secrets.files.*",
 ] as const;

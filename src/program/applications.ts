@@ -16,7 +16,7 @@ import { scrapeAnnotations } from "../plan/monitoring/existing/index.ts";
 import { podHosts, portsOf, visitorPort } from "../plan/services/index.ts";
 import { calleesOf, jobsBefore, jobsBeforeJob, startOrder } from "../plan/jobs/index.ts";
 import { autoscalersOfService } from "../plan/workloads/index.ts";
-import { requestedHostname, tlsSecretName } from "../plan/ingress/index.ts";
+import { redirectedHostnames, requestedHostname, tlsSecretName } from "../plan/ingress/index.ts";
 import { afterJobs } from "../../components/platform/after-jobs.ts";
 import { nameAfter } from "../../components/platform/derive.ts";
 import type { IngressController } from "../../components/platform/ingress-controller.ts";
@@ -250,6 +250,7 @@ function createIngress(
         services: mapValues(services, (service, name) => ({
           ...service,
           split: ingressSplit(name, config, workloads),
+          redirected: redirectedHostnames(name, config),
           migrations: migrationsOf(name, service),
         })),
         controller,

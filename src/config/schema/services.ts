@@ -172,7 +172,16 @@ const ingress = mapping({
     ),
   path: urlPath("/shop").default("/").describe("Path prefix of the requests."),
   api: choice(["Ingress", "HTTPRoute"]).default("Ingress").describe("Kind of the created object."),
-  tls: ingressTls.optional().describe("Certificate of the hostname. Default: none, so plain HTTP."),
+  tls: mapping({
+    ...ingressTls.shape,
+    certificate: text("a certificate and its private key in PEM form", "{ secure: unset }", /\S/, 65_536)
+      .optional()
+      .describe(
+        "Your own certificate, its chain and its private key, as one secret in PEM form. The default `secretName` is then `SERVICE-certificate`.",
+      ),
+  })
+    .optional()
+    .describe("Certificate of the hostname. Default: none, so plain HTTP."),
   basicAuth: strings("passwords, by user name")
     .optional()
     .describe("User names and passwords for basic authentication."),

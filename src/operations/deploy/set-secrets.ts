@@ -23,6 +23,7 @@ import { reachCluster, unreadHosts } from "../stack/reach-cluster.ts";
 import { deploySecrets, refuseOldValues, requireSecretAccess } from "./deploy-secrets.ts";
 import { requireAccess } from "../../engine/kubernetes/require-access.ts";
 import { secretStoreName } from "../../plan/platform/index.ts";
+import { checkNewCertificates } from "../secrets/check-certificates.ts";
 
 type SetArguments = Flags<"stage"> & { readonly "env-file"?: readonly string[] | undefined };
 
@@ -94,7 +95,10 @@ async function readNewValues(run: Run<SetArguments>, name: string): Promise<NewV
   const values = files.length > 0 ? await readEnvValues(run, files, secrets) : await read();
   rememberSecrets(values.map(({ value }) => value));
   // A value that its key does not accept would stop every colleague's deployment.
-  withValues(stack, new Map(values.map(({ key, value }) => [key, value]))).config({ secrets: "available" });
+  const config = withValues(stack, new Map(values.map(({ key, value }) => [key, value]))).config({
+    secrets: "available",
+  });
+  checkNewCertificates(values, config);
   return values;
 }
 

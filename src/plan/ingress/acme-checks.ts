@@ -2,7 +2,7 @@ import type { StackKeys } from "../../config/schema/slice.ts";
 import { certManagerChart } from "../enums/index.ts";
 import { oneProblem, type Problem, problemAt } from "../util/index.ts";
 import { hostnamesOf } from "./ingress.ts";
-import { type IngressSources, issuersOf, stackIngresses } from "./stack-ingresses.ts";
+import { acmeIssuer, type IngressSources, issuersOf, stackIngresses } from "./stack-ingresses.ts";
 
 const key = "quorum:ingress.acme";
 
@@ -14,7 +14,7 @@ interface AcmeContext extends IngressSources, Pick<StackKeys, "ingress" | "platf
 /** Settings with which the stack's own issuer could not issue a certificate. */
 export function acmeProblems(stack: AcmeContext): Problem[] {
   const { acme, controller } = stack.ingress;
-  if (acme === undefined) return [];
+  if (acme === undefined) return unprovableNames(stack);
   const problem = (rule: string, fix: string) => oneProblem(key, { value: "set", rule, fix });
   if (stack.platform === "shared")
     return problem(
@@ -29,12 +29,19 @@ export function acmeProblems(stack: AcmeContext): Problem[] {
   const section = (["charts", "manifests"] as const).find((name) => Object.hasOwn(stack[name], certManagerChart.name));
   if (section !== undefined)
     return problem(`quorum:${section}.${certManagerChart.name} installs cert-manager too`, "remove one of them");
+  return unprovableNames(stack);
+}
+
+function unprovableNames(stack: AcmeContext): Problem[] {
+  const issuer = acmeIssuer(stack.ingress);
+  if (issuer === undefined) return [];
   const ingresses = stackIngresses(stack);
   return issuersOf(stack).flatMap(({ key: at, name }) => {
     const ingress = ingresses[at.replace(".tls.issuer", "")];
     const wildcard = ingress && hostnamesOf(ingress).find((hostname) => hostname.startsWith("*"));
-    if (name !== acme.issuer || (wildcard === undefined && at.endsWith(".ingress.tls.issuer"))) return [];
+    if (name !== issuer || (wildcard === undefined && at.endsWith(".ingress.tls.issuer"))) return [];
     const rule = `its HTTP-01 challenges cannot prove ${wildcard ?? "a name without an ingress"}`;
-    return [problemAt(at, { value: name, rule, fix: "add another ClusterIssuer to quorum:manifests, and name that" })];
+    const fix = `add another ClusterIssuer to ${stack.ingress.acme ? "" : "the owner's "}quorum:manifests, and name that`;
+    return [problemAt(at, { value: name, rule, fix })];
   });
 }

@@ -19,4 +19,13 @@ export {
   hostServiceWarnings,
 } from "./host-ports.ts";
 export { ingressOffer, routedNamespaceRoles, routesLabel } from "./tenant-routes.ts";
-export { acmeHostnames, type IngressSources, issuersOf, stackIngresses } from "./stack-ingresses.ts";
+export {
+  acmeHold,
+  acmeHostnames,
+  acmeIssuer,
+  type IngressSources,
+  issuersOf,
+  stackIngresses,
+} from "./stack-ingresses.ts";
+export { splitPem } from "./own-certificates.ts";
+export { redirectedHostnames } from "./www-redirects.ts";

@@ -13,6 +13,7 @@ import {
 import { type IngressPorts, platformParts } from "../catalog/index.ts";
 import { claimName, type Explanation, oneProblem, type Problem, problemAt } from "../util/index.ts";
 import { ignoredProtection, usesTraefik } from "./traefik-annotations.ts";
+import { ownCertificateProblems } from "./own-certificates.ts";
 
 interface CheckedService extends Slice<ServiceKeys, "headless" | "affinitySeconds?"> {
   readonly protocol?: string | undefined;
@@ -71,6 +72,7 @@ export function ingressProblems(config: IngressConfig): Problem[] {
       ...userProblems(`quorum:services.${name}.ingress.basicAuth`, ingress.basicAuth),
     ]),
     ...pathProblems(named, config.ingress.controller),
+    ...ownCertificateProblems(config.services, config.ingress.controller),
     ...firstOfEach(certificateProblems(named)),
     ...firstOfEach(issuerProblems(named.filter(([, { api }]) => api === "Ingress"))),
     ...firstOfEach(mixedCertificateProblems(named)),

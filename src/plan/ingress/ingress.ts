@@ -12,7 +12,9 @@ export interface IngressSettings {
   /** Kind of object that routes to the service; an HTTPRoute needs a Gateway. */
   readonly api: "Ingress" | "HTTPRoute";
   /** Secret with the certificate, `<service>-tls` by default; cert-manager creates it if there is an issuer. */
-  readonly tls?: { readonly secretName?: string | undefined; readonly issuer?: string | undefined } | undefined;
+  readonly tls?:
+    | { readonly secretName?: string | undefined; readonly issuer?: string | undefined; readonly certificate?: unknown }
+    | undefined;
   /** Passwords by user name for HTTP basic authentication. */
   readonly basicAuth?: Readonly<Record<string, unknown>> | undefined;
   /** The path that the service receives instead of `path`. */
@@ -69,9 +71,9 @@ export function requestedHostname(ingress: Pick<IngressSettings, "hostname">): s
   return first.replace(/^\*/, "www");
 }
 
-/** Secret with a service's certificate. */
+/** Secret with a service's certificate. The user's own has another name, as cert-manager may have left its Secret behind. */
 export function tlsSecretName(service: string, { tls }: Pick<IngressSettings, "tls">): string {
-  return tls?.secretName ?? `${service}-tls`;
+  return tls?.secretName ?? `${service}-${tls?.certificate === undefined ? "tls" : "certificate"}`;
 }
 
 /**

@@ -1,7 +1,8 @@
 import type { StackKeys } from "../../config/schema/slice.ts";
 import { partsWithIngress, type ReachedPart } from "../catalog/index.ts";
 import { stringsIn } from "../util/index.ts";
-import { hostnamesOf } from "./ingress.ts";
+import { hostnamesOf, type SharedIngress } from "./ingress.ts";
+import { redirectedHostnames } from "./www-redirects.ts";
 
 interface StackIngress {
   readonly hostname: string | readonly string[];
@@ -24,13 +25,22 @@ export function stackIngresses({ services, monitoring }: IngressSources): Record
   return Object.fromEntries(all.flatMap(([key, ingress]) => (ingress ? [[`quorum:${key}.ingress`, ingress]] : [])));
 }
 
-/** The hostnames whose certificates come from the stack's own issuer. */
-export function acmeHostnames(stack: IngressSources & Pick<StackKeys, "ingress">): string[] {
-  const { acme } = stack.ingress;
-  const ingresses = Object.values(stackIngresses(stack)).filter(
-    ({ tls }) => acme !== undefined && tls?.issuer === acme.issuer,
+type IssuerSettings = StackKeys["ingress"] & SharedIngress;
+
+/** The ClusterIssuer that quorum has installed, for this stack or for the owner of its cluster. */
+export const acmeIssuer = ({ acme, offered }: IssuerSettings): string | undefined => acme?.issuer ?? offered?.issuer;
+
+/** Name of the admission policy that holds back its orders. That of a tenant ends with a dot and its apps namespace. */
+export const acmeHold = "quorum-acme-hold";
+
+/** The hostnames whose certificates come from that issuer, including those that only redirect. */
+export function acmeHostnames(stack: IngressSources & { readonly ingress: IssuerSettings }): string[] {
+  const issuer = acmeIssuer(stack.ingress);
+  const isIssued = (ingress?: StackIngress) => issuer !== undefined && ingress?.tls?.issuer === issuer;
+  const redirected = Object.entries(stack.services).flatMap(([name, { ingress }]) =>
+    isIssued(ingress) ? redirectedHostnames(name, stack) : [],
   );
-  return [...new Set(ingresses.flatMap(hostnamesOf))];
+  return [...new Set([...Object.values(stackIngresses(stack)).filter(isIssued).flatMap(hostnamesOf), ...redirected])];
 }
 
 /** The keys that name an issuer of cert-manager. */
