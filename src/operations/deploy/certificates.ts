@@ -3,14 +3,20 @@ import type { Config } from "../../config/parse.ts";
 import { readDelivery } from "../../engine/inventory/delivered.ts";
 import { type Kubectl, KubectlError } from "../../engine/kubernetes/kubectl.ts";
 import { getItems } from "../../engine/kubernetes/read-objects.ts";
-import { acmeHostnames } from "../../plan/ingress/index.ts";
+import { acmeHostnames, acmeIssuer, hostnamesOf, stackIngresses } from "../../plan/ingress/index.ts";
 import { list } from "../../plan/util/index.ts";
 import type { Log } from "../../system/output.ts";
+import { challengeNamespaceRoles } from "../../plan/connections/index.ts";
 
 /** A Certificate, a CertificateRequest, a Challenge or a ClusterIssuer. */
 export interface CertManagerObject {
   readonly kind: string;
-  readonly metadata: { readonly name: string; readonly namespace?: string; readonly uid?: string };
+  readonly metadata: {
+    readonly name: string;
+    readonly namespace?: string;
+    readonly uid?: string;
+    readonly creationTimestamp?: string;
+  };
   readonly spec: { readonly dnsNames?: readonly string[]; readonly dnsName?: string };
   readonly status?: {
     readonly reason?: string;
@@ -18,17 +24,29 @@ export interface CertManagerObject {
   };
 }
 
-const kinds =
-  "clusterissuers.cert-manager.io,certificates.cert-manager.io,certificaterequests.cert-manager.io,challenges.acme.cert-manager.io";
+const kinds = "certificates.cert-manager.io,certificaterequests.cert-manager.io,challenges.acme.cert-manager.io";
 
 const isReady = ({ status }: CertManagerObject): boolean =>
   status?.conditions?.some((condition) => condition.type === "Ready" && condition.status === "True") === true;
 
-export const readCertManager = (kubectl: Kubectl): Promise<CertManagerObject[]> =>
-  getItems(kubectl, [kinds, "--all-namespaces"]);
+/** The namespaces in which a stack asks for certificates. */
+export const certifiedNamespaces = (config: Config): string[] =>
+  challengeNamespaceRoles(config).map((namespaceRole) => config.namespaces[namespaceRole]);
+
+/** A tenant reads only its own namespaces. */
+export async function readCertManager(kubectl: Kubectl, config: Config): Promise<CertManagerObject[]> {
+  if (config.ingress.offered === undefined)
+    return getItems(kubectl, [`clusterissuers.cert-manager.io,${kinds}`, "--all-namespaces"]);
+  const read = (namespace: string) => getItems<CertManagerObject>(kubectl, [kinds, "-n", namespace]);
+  return (await Promise.all(certifiedNamespaces(config).map(read))).flat();
+}
 
 export const hasCertificate = (objects: readonly CertManagerObject[], hostname: string): boolean =>
   objects.some((item) => item.spec.dnsNames?.includes(hostname) === true && isReady(item));
+
+/** Whether the cluster is one of quorum's, where it knows the addresses for DNS records. */
+export const canHoldOrders = ({ controlPlane, ingress }: Config): boolean =>
+  controlPlane.mode === "kubeadm" || ingress.offered?.publicAddresses !== undefined;
 
 /** After an order was held, cert-manager waits for minutes before it tries again, unless the request changes. */
 async function retryRequests(kubectl: Kubectl, objects: readonly CertManagerObject[]): Promise<void> {
@@ -51,7 +69,7 @@ async function retryRequests(kubectl: Kubectl, objects: readonly CertManagerObje
 }
 
 /**
- * Waits until each hostname with the stack's own issuer has its certificate.
+ * Waits until each hostname with quorum's issuer has its certificate.
  *
  * @param held the hostnames for which none is ordered, and so neither for the names that share it
  * @throws with cert-manager's reason for each that has none
@@ -66,14 +84,19 @@ export async function waitForCertificates(
 ): Promise<void> {
   // After a handover, a new hostname has no Ingress until the GitOps tool applies it.
   if ((await readDelivery(kubectl, stack, config.namespaces.apps)) !== undefined) return;
-  const issuer = config.ingress.acme?.issuer;
+  const issuer = acmeIssuer(config.ingress);
+  const listed = Object.values(stackIngresses(config)).flatMap(hostnamesOf);
   const hostnames = acmeHostnames(config).filter((name) => !held.includes(name));
   const deadline = Date.now() + seconds * 1000;
   for (let round = 0; ; round++) {
-    const objects = await readCertManager(kubectl);
+    const objects = await readCertManager(kubectl, config);
     const certificatesOf = (name: string) => objects.filter(({ spec }) => spec.dnsNames?.includes(name));
     const sharing = held.flatMap(certificatesOf).flatMap(({ spec }) => spec.dnsNames ?? []);
-    const open = hostnames.filter((name) => !hasCertificate(objects, name) && !sharing.includes(name));
+    // A name that only a redirect implies fails no deployment, and delays only the one that adds it.
+    const isNew = ({ metadata }: CertManagerObject) =>
+      Date.now() < Math.min(deadline, Date.parse(metadata.creationTimestamp ?? "") + seconds * 1000);
+    const awaited = hostnames.filter((name) => listed.includes(name) || certificatesOf(name).some(isNew));
+    const open = awaited.filter((name) => !hasCertificate(objects, name) && !sharing.includes(name));
     // Traefik reloads at most every two seconds, and serves its self-signed certificate until then.
     if (open.length === 0) return round === 0 ? undefined : sleep(3000);
     if (Date.now() >= deadline) {
@@ -89,7 +112,7 @@ export async function waitForCertificates(
       );
     }
     if (round === 0) log(`waiting for the certificates of ${list(open)}`);
-    if (round % 5 === 0 && config.controlPlane.mode === "kubeadm") await retryRequests(kubectl, objects);
+    if (round % 5 === 0 && canHoldOrders(config)) await retryRequests(kubectl, objects);
     await sleep(3000);
   }
 }

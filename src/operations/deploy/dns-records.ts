@@ -1,7 +1,7 @@
 import dns from "node:dns/promises";
 import type { Config } from "../../config/parse.ts";
 import { defaultsOf } from "../../config/schema/editions.ts";
-import { acmeHostnames, hostPortAddresses, hostServiceAddresses } from "../../plan/ingress/index.ts";
+import { hostPortAddresses, hostServiceAddresses } from "../../plan/ingress/index.ts";
 import { list } from "../../plan/util/index.ts";
 
 /** A hostname that does not lead to the stack's hosts. */
@@ -11,12 +11,12 @@ export interface WrongRecord {
   readonly text: string;
 }
 
-/** The hostnames of the stack's own issuer at which its challenges would not arrive. Without an answer of DNS, a name counts as right. */
-export async function wrongRecords(config: Config): Promise<WrongRecord[]> {
-  const { acme, trustedProxies = [] } = config.ingress;
-  const wanted = hostPortAddresses(config);
-  if (wanted === undefined || !(acme?.checkDns ?? defaultsOf(config.edition).checksDns)) return [];
-  const own = [...wanted, ...(hostServiceAddresses(config) ?? [])];
+/** The hostnames whose requests would not arrive at the hosts. Without an answer of DNS, a name counts as right. */
+export async function wrongRecords(config: Config, hostnames: readonly string[]): Promise<WrongRecord[]> {
+  const { acme, offered, trustedProxies = [] } = config.ingress;
+  const wanted = offered?.publicAddresses ?? hostPortAddresses(config);
+  if (wanted === undefined || !((acme ?? offered)?.checkDns ?? defaultsOf(config.edition).checksDns)) return [];
+  const own = [...wanted, ...(offered?.addresses ?? hostServiceAddresses(config) ?? [])];
   // Unlike a lookup, it ignores /etc/hosts, which Let's Encrypt does not have.
   const resolver = new dns.Resolver({ timeout: 2000, tries: 2 });
   const check = async (hostname: string): Promise<WrongRecord[]> => {
@@ -29,11 +29,11 @@ export async function wrongRecords(config: Config): Promise<WrongRecord[]> {
     // Let's Encrypt prefers IPv6, at which the hosts serve nothing.
     const others = [...ipv4.filter((address) => !own.includes(address)), ...ipv6];
     // A proxy may listen at other addresses than those that it connects from.
-    if (others.length === 0 || trustedProxies.length > 0) return [];
-    const fix = `${ipv6.length > 0 ? "delete its AAAA record, and " : ""}set ${record}; for a proxy such as Cloudflare, set quorum:ingress.trustedProxies instead`;
+    if (others.length === 0 || trustedProxies.length > 0 || offered?.behindProxy === true) return [];
+    const fix = `${ipv6.length > 0 ? "delete its AAAA record, and " : ""}set ${record}; for a proxy such as Cloudflare, set ${offered ? "the owner's " : ""}quorum:ingress.trustedProxies instead`;
     return [{ hostname, text: `${hostname} points to ${list(others)}; ${fix}` }];
   };
-  return (await Promise.all(acmeHostnames(config).map(check))).flat();
+  return (await Promise.all(hostnames.map(check))).flat();
 }
 
 function noRecords(error: unknown): string[] | undefined {

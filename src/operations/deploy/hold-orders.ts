@@ -1,10 +1,10 @@
 import type { Config } from "../../config/parse.ts";
-import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
+import { isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { identityOf, type KubeObject } from "../../engine/runtime/objects.ts";
-import { type CertManagerObject, hasCertificate, readCertManager } from "./certificates.ts";
+import { canHoldOrders, certifiedNamespaces, hasCertificate, readCertManager } from "./certificates.ts";
 import { type WrongRecord, wrongRecords } from "./dns-records.ts";
+import { acmeHold, acmeHostnames, acmeIssuer } from "../../plan/ingress/index.ts";
 
-const name = "quorum-acme-hold";
 const apiVersion = "admissionregistration.k8s.io/v1";
 const certificateDefinition = {
   apiVersion: "apiextensions.k8s.io/v1",
@@ -20,25 +20,45 @@ export async function holdOrders(
   kubectl: Kubectl,
   config: Config,
 ): Promise<(WrongRecord & { readonly isHeld: boolean })[]> {
-  const issuer = config.ingress.acme?.issuer;
-  if (issuer === undefined || config.controlPlane.mode !== "kubeadm") return [];
-  const wrong = await wrongRecords(config);
-  const isInstalled = wrong.length > 0 && (await kubectl.get([certificateDefinition])).length > 0;
-  const objects = isInstalled ? await readCertManager(kubectl) : [];
+  const issuer = acmeIssuer(config.ingress);
+  if (issuer === undefined || !canHoldOrders(config)) return [];
+  const isTenant = config.ingress.offered !== undefined;
+  const wrong = await wrongRecords(config, acmeHostnames(config));
+  const isInstalled = wrong.length > 0 && (isTenant || (await kubectl.get([certificateDefinition])).length > 0);
+  const objects = isInstalled ? await readCertManager(kubectl, config) : [];
   const held = wrong.map(({ hostname }) => hostname).filter((hostname) => !hasCertificate(objects, hostname));
-  const owner = objects.find(({ kind, metadata }) => kind === "ClusterIssuer" && metadata.name === issuer);
-  const policy = holdPolicy(issuer, held, owner);
-  if (held.length > 0) await kubectl.apply(policy, { dryRun: false });
-  else if ((await kubectl.get(policy.map(identityOf))).length > 0) await kubectl.remove(policy.map(identityOf), 60);
+  const { apps } = config.namespaces;
+  try {
+    const [owner] =
+      isTenant && held.length > 0
+        ? await kubectl.get([{ apiVersion: "v1", kind: "Namespace", name: apps }])
+        : objects.filter(({ kind, metadata }) => kind === "ClusterIssuer" && metadata.name === issuer);
+    // The policy is deleted with the issuer or with the tenant's namespace, once that exists.
+    const ownerReferences = owner && [
+      {
+        apiVersion: isTenant ? "v1" : "cert-manager.io/v1",
+        kind: owner.kind,
+        name: owner.metadata.name,
+        uid: owner.metadata.uid,
+      },
+    ];
+    const metadata = { name: isTenant ? `${acmeHold}.${apps}` : acmeHold, ...(ownerReferences && { ownerReferences }) };
+    const policy = holdPolicy(metadata, issuer, held, certifiedNamespaces(config));
+    if (held.length > 0) await kubectl.apply(policy, { dryRun: false });
+    else if ((await kubectl.get(policy.map(identityOf))).length > 0) await kubectl.remove(policy.map(identityOf), 60);
+  } catch (error) {
+    // A tenant's CI may only end a hold. cert-manager's own check of the challenge then keeps the order waiting.
+    if (!isTenant || !isForbidden(error)) throw error;
+  }
   return wrong.map((record) => ({ ...record, isHeld: held.includes(record.hostname) }));
 }
 
-/** @param owner the issuer, if it exists yet, with which the policy is deleted */
-function holdPolicy(issuer: string, hostnames: readonly string[], owner: CertManagerObject | undefined): KubeObject[] {
-  const ownerReferences = owner && [
-    { apiVersion: "cert-manager.io/v1", kind: owner.kind, name: issuer, uid: owner.metadata.uid },
-  ];
-  const metadata = { name, ...(ownerReferences && { ownerReferences }) };
+function holdPolicy(
+  metadata: KubeObject["metadata"],
+  issuer: string,
+  hostnames: readonly string[],
+  namespaces: readonly string[],
+): KubeObject[] {
   const rule = {
     apiGroups: ["acme.cert-manager.io"],
     apiVersions: ["v1"],
@@ -46,7 +66,7 @@ function holdPolicy(issuer: string, hostnames: readonly string[], owner: CertMan
     resources: ["orders"],
   };
   const validation = {
-    expression: `object.spec.issuerRef.name != ${JSON.stringify(issuer)} || !object.spec.dnsNames.exists(host, host in ${JSON.stringify(hostnames)})`,
+    expression: `!(request.namespace in ${JSON.stringify(namespaces)}) || object.spec.issuerRef.name != ${JSON.stringify(issuer)} || !object.spec.dnsNames.exists(host, host in ${JSON.stringify(hostnames)})`,
     message: "the DNS record did not point to the hosts at the last deployment; correct it, and run npx quorum up",
   };
   const spec = { failurePolicy: "Ignore", matchConstraints: { resourceRules: [rule] }, validations: [validation] };
@@ -56,7 +76,7 @@ function holdPolicy(issuer: string, hostnames: readonly string[], owner: CertMan
       apiVersion,
       kind: "ValidatingAdmissionPolicyBinding",
       metadata,
-      spec: { policyName: name, validationActions: ["Deny"] },
+      spec: { policyName: metadata.name, validationActions: ["Deny"] },
     },
   ];
 }

@@ -36,6 +36,7 @@ import { countKnownAdvice } from "../releases/known-advice.ts";
 import { readHistory } from "../releases/read-history.ts";
 import { waitForBoot } from "../hosts/reach-hosts.ts";
 import { refuseOtherStacks } from "../hosts/other-stacks.ts";
+import { acmeIssuer } from "../../plan/ingress/index.ts";
 
 /*
  * The steps of a deployment. deploy-stack.ts has their order.
@@ -218,7 +219,7 @@ export async function verifyBackups(run: Run): Promise<void> {
 }
 
 const getsCertificates = ({ stack, options }: Run): boolean =>
-  stack.config().ingress.acme !== undefined && options.targets === undefined;
+  acmeIssuer(stack.config().ingress) !== undefined && options.targets === undefined;
 
 /** Runs before an Ingress can ask for a certificate. `verifyCertificates` reports the records, and any failure. */
 async function holdCertificates(run: Run): Promise<void> {
@@ -228,7 +229,7 @@ async function holdCertificates(run: Run): Promise<void> {
     .catch(ignoreOutage);
 }
 
-/** Waits for the certificates of the stack's own issuer, after a deployment of the whole stack. */
+/** Waits for the certificates of quorum's issuer, after a deployment of the whole stack. */
 export async function verifyCertificates(run: Run): Promise<void> {
   if (!getsCertificates(run)) return;
   const { config, kubectl } = await openStackCluster(run.stack);

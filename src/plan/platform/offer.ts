@@ -4,6 +4,7 @@ import { usesClusterRegistry } from "../images/index.ts";
 import { valueAt } from "../util/index.ts";
 import type { Present, SharedMonitoring } from "../catalog/index.ts";
 import { type HostPortSettings, ingressOffer } from "../ingress/index.ts";
+import { type ManifestSources, objectsOf } from "../calls/index.ts";
 
 /** What the stack that owns a cluster runs for its tenants. */
 export type Offer = ValueOf<typeof offerSchema>;
@@ -47,6 +48,7 @@ export const stackTitle = ({ stack, owner }: Pick<Offer, "stack" | "owner">): st
 
 interface OfferInputs extends Slice<StackKeys, "namespaces.*" | "ingress" | "images.registry"> {
   readonly owner: string | undefined;
+  readonly additions?: ManifestSources | undefined;
   readonly monitoring?: (SharedMonitoring & { readonly prometheus: Present }) | undefined;
   readonly services: Readonly<Record<string, { readonly ingress?: unknown }>>;
 }
@@ -69,10 +71,14 @@ export function planOffer(config: OfferInputs & OwnerInputs & HostPortSettings, 
 export function usedParts(config: OfferInputs & TenantInputs): string[] {
   const offer = offerOf(config);
   const routes = Object.values(config.services).flatMap(({ ingress }) => ingress ?? []);
+  const hasManifestRoutes = Object.values(config.additions ?? {})
+    .flatMap(objectsOf)
+    .some(({ kind }) => kind === "Ingress");
+  const isServed = config.ingress.className === offer?.ingress?.className && (routes.length > 0 || hasManifestRoutes);
   const isMonitored = config.monitoring?.ofOwner !== undefined && config.monitoring.prometheus.enabled;
   const uses = {
-    ingress: routes.length > 0,
-    "ingress.className": routes.length > 0,
+    ingress: isServed,
+    "ingress.className": isServed,
     "ingress.issuer": routes.some((route) => valueAt(route, ["tls", "issuer"]) === offer?.ingress?.issuer),
     registry: usesClusterRegistry(config.images),
     monitoring: isMonitored,
