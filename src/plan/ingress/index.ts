@@ -28,4 +28,5 @@ export {
   stackIngresses,
 } from "./stack-ingresses.ts";
 export { splitPem } from "./own-certificates.ts";
+export { overlapOf, type RouteClaim, routeClaims } from "./route-claims.ts";
 export { redirectedHostnames } from "./www-redirects.ts";
