@@ -14,6 +14,7 @@ import { editedPaths } from "../../engine/inventory/kubectl-fields.ts";
 import { shortPath } from "../../engine/runtime/object-diff.ts";
 import type { Outline, OutlinedMember } from "../../operations/records/outline.ts";
 import { downNodes, strandedLines } from "./down-nodes.ts";
+import { readRoutes } from "../../engine/diagnosis/routes.ts";
 
 /** A row of `status`, and an item of its JSON. */
 export interface WorkloadStatus {
@@ -61,7 +62,13 @@ export async function readStatus(
       .toReversed()
       .flatMap(({ kind, name, namespace }) => (kind === "service" ? [[name, namespace] as const] : [])),
   );
-  const live = await readMembers(kubectl, members, allKinds, ["--show-managed-fields"]);
+  const [live, routes] = await Promise.all([
+    readMembers(kubectl, members, allKinds, ["--show-managed-fields"]),
+    readRoutes(
+      kubectl,
+      members.flatMap(({ route }) => route ?? []),
+    ),
+  ]);
   const down = await readDownNodes(
     live.flatMap(({ pods }) => pods),
     outline,
@@ -74,15 +81,17 @@ export async function readStatus(
     const { name, kind, pods } = member;
     const shown = shownWorkloads(member);
     if (shown.length === 0) return isExpected(member) || member.workloads.length > 0 ? absent(member) : [];
-    const rows = shown.map(async (workload) => {
+    const rows = shown.map(async (workload, index) => {
       const checks = checksAll || member.hasUnknownAddress;
       const subject = subjectOf(workload, services);
       const pod =
         kind !== "job" && (checks || members.length <= searchedMembers) ? runningPodOf(workload, pods) : undefined;
-      const [diagnosis, warnings] = await Promise.all([
+      const [diagnosis, databases] = await Promise.all([
         diagnose(workload, { evidence, pods, services, checksConnections: checks }),
         pod === undefined ? [] : unkeptDatabases(subject, pod, evidence),
       ]);
+      const route = index === 0 ? routes.find((each) => each.name === member.route?.name) : undefined;
+      const warnings = [...databases, ...(route?.faults ?? [])];
       const title = kind === "entry" ? `${name}/${workload.metadata.name}` : subject.name;
       const row = rowOf(workload, pods, diagnosis);
       const stranded = ["ready", "paused", "done"].includes(row.state)

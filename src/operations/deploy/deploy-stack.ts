@@ -20,6 +20,7 @@ import { chooseRebuilds } from "../images/choose-rebuilds.ts";
 import { printDue } from "./print-due.ts";
 import { protectTenants, requireOffer } from "../tenants/guard-tenants.ts";
 import { refuseSharedBackups } from "../tenants/shared-backups.ts";
+import { checkUrls } from "./check-urls.ts";
 
 /** A step returns a new run if it changes the stack's configuration, or has a result for later steps. */
 type Step =
@@ -78,6 +79,7 @@ const rows: readonly Row[] = [
   { step: steps.printAccessHints, except: ["pulumi"], isFinal: true, preview: "skip" },
   { step: steps.verifyBackups, isFinal: true, preview: "skip" },
   { step: steps.verifyCertificates, isFinal: true, preview: "skip" },
+  { step: checkUrls, isFinal: true, preview: "skip" },
   { step: warnOfQuietFaults, isFinal: true, preview: "skip" },
   { step: printOutputs, except: ["pulumi"], isFinal: true, preview: "skip" },
   { step: printDue, from: newApp, only: ["command", "pulumi"], isFinal: true, preview: "skip" },

@@ -3,6 +3,7 @@ import type { ForwardTarget } from "../../plan/urls/index.ts";
 import type { PartEndpoint } from "../../program/cluster/part-connection.ts";
 import type { Member } from "../pods/live-app.ts";
 import type { LogStore } from "../pods/stored-logs.ts";
+import type { PublicRoute } from "../../engine/diagnosis/routes.ts";
 
 /** Raise it if a field of `Outline` changes, or a required one is added. An outline of another format is ignored. */
 export const outlineFormat = 1;
@@ -40,6 +41,8 @@ export interface OutlinedMember extends Member {
   readonly claims: readonly string[];
   /** The requests of the blackbox exporter to this service. */
   readonly requests?: readonly Pick<WatchedSite["requests"][number], "check" | "url">[] | undefined;
+  /** Set if it is a service with a hostname. */
+  readonly route?: PublicRoute | undefined;
   /** Set if an exporter watches this service as a database. */
   readonly database?: { readonly engine: WatchedDatabase["engine"]; readonly port: number } | undefined;
   /** Set if the latest release does not have it, so that nothing is wrong if it does not run. */

@@ -8,6 +8,7 @@ import { partEndpoint } from "../../program/cluster/part-connection.ts";
 import { type Member, membersOf } from "../pods/live-app.ts";
 import { imageLocation } from "./running-release.ts";
 import { type Outline, type OutlinedMember, outlineFormat, type StackNamespace } from "./outline.ts";
+import { publicRouteOf } from "./public-routes.ts";
 
 /** No field is undefined, so the result is equal to its stored form. */
 export function planOutline(config: Config): Outline {
@@ -63,6 +64,7 @@ function outlineMember(member: Member, config: Config): OutlinedMember {
     if (Object.hasOwn(config.services, callee)) return service?.calls.includes(callee) !== true;
     return (port !== undefined || host.includes(".")) && !["localhost", "0.0.0.0", "127.0.0.1"].includes(host);
   };
+  const route = service && publicRouteOf(name, config);
   const hasUnknown = hosts.some(isUnknown);
   return {
     ...member,
@@ -72,6 +74,7 @@ function outlineMember(member: Member, config: Config): OutlinedMember {
     claims: Object.entries(service?.volumes ?? {}).map(
       ([volume, { claimName }]) => claimName ?? `${name}-${volume}|${volume}-${name}-[0-9]+`,
     ),
+    ...(route && { route }),
     ...(site && {
       requests: site.requests.flatMap(({ check, url }) => (secretIn(url) === undefined ? { check, url } : [])),
     }),
