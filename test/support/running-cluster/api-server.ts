@@ -98,7 +98,8 @@ function admit(given: KubeObject, live: KubeObject | undefined, verb: string): K
     ...{ uid, creationTimestamp, generation: Number(generation) + (isSame ? 0 : 1), resourceVersion: "1" },
     managedFields: [{ manager: "quorum", operation: "Apply" }],
   };
-  return { ...object, metadata, status: live?.["status"] ?? object["status"] };
+  const status = given.kind === "Ingress" ? { loadBalancer: { ingress: [{ ip: "127.0.0.1" }] } } : object["status"];
+  return { ...object, metadata, status: live?.["status"] ?? status };
 }
 
 const immutableFields: Readonly<Record<string, readonly string[]>> = {

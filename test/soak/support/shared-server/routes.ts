@@ -30,7 +30,7 @@ export function routeTests({ server, shop, blog }: { server: RentedServer; shop:
 
   test("the blog cannot take the shop's hostname", async () => {
     original = blog.read("Pulumi.prod.yaml");
-    blog.edit({ "services.web.ingress.hostname": "shop.example.com" });
+    blog.edit({ "services/web/ingress/hostname": "shop.example.com" });
     const output = await blog
       .shown("! npx quorum preview --stack prod")
       .finally(() => blog.write({ "Pulumi.prod.yaml": original }));
@@ -39,17 +39,17 @@ export function routeTests({ server, shop, blog }: { server: RentedServer; shop:
 
   test("www redirects with a valid certificate in both spellings, and up names a URL without one", async () => {
     blog.edit({
-      "services.web.ingress": { ...redirect, hostname: "blog.example.com" },
-      "services.edge": {
+      "services/web/ingress": { ...redirect, hostname: "blog.example.com" },
+      "services/edge": {
         ...service,
         ingress: { ...redirect, hostname: ["edge.example.com", "www.edge.example.com"] },
         outbound: [{ subnet: `${server.address}/32`, port: 80 }],
       },
-      "services.own": {
+      "services/own": {
         ...service,
         ingress: { hostname: "own.blog.example.com", tls: { certificate: { secure: "unset" } } },
       },
-      "services.lost": { ...service, ingress: { hostname: "lost.example.com", tls: redirect.tls } },
+      "services/lost": { ...service, ingress: { hostname: "lost.example.com", tls: redirect.tls } },
     });
     await blog.commit();
     writeCertificate();
