@@ -70,6 +70,10 @@ export class StoredCluster {
     const args = all.slice(all.findIndex((word) => verbs.test(word)));
     const [verb = "", what = "", name = "-"] = args;
     if (verb === "get" && name === "/version") return json({ major: "1", minor: "37", gitVersion: "v1.37.0" });
+    const [priorityClass] = this.#read(
+      (key) => what === "--raw" && key === name.replace(/.*\/priorityclasses\//, "PriorityClass__"),
+    );
+    if (verb === "get" && priorityClass !== undefined) return json(priorityClass);
     if (verb === "proxy" || (verb === "get" && what === "--raw"))
       return { code: 1, text: "Error from server (NotFound): the server could not find the requested resource\n" };
     if (verb === "delete" && what === "--raw") {

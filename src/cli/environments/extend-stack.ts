@@ -17,11 +17,12 @@ import { resolveUserPath } from "../../system/user-path.ts";
 import { printLine } from "../../system/output.ts";
 import { type Extension, ownSettings } from "./own-settings.ts";
 import { stillNeeded } from "./still-needed.ts";
-import { stackFile } from "../../config/stack-paths.ts";
+import { recordFile, stackFile } from "../../config/stack-paths.ts";
 import { offerOf, planOffer } from "../../plan/platform/index.ts";
 import type { TenantLogin } from "../../config/tenant.ts";
 import { parseDomains } from "../../import/stack/domains.ts";
 import { findOffer } from "../../import/stack/cluster-facts.ts";
+import { readRecord } from "../../config/record-file.ts";
 
 /**
  * The stack that `--from` names: by its file, or by its name unless that is a path too. Undefined for the files of an app.
@@ -93,7 +94,11 @@ export async function extendStack(
       printLine(`what the plan depends on in the cluster is not recorded yet: ${(error as Error).message}`);
     });
   if (needs.length > 0) printLine(`${stack} still needs:\n${indent(needs.join("\n"))}`);
-  if (cluster.login !== undefined && cluster.offer !== undefined && offerOf(loadStack(stack)) === undefined)
+  if (
+    cluster.login !== undefined &&
+    cluster.offer !== undefined &&
+    readRecord(recordFile(file, stack))?.offer === undefined
+  )
     printLine(
       `first prepare the servers for further stacks: npx quorum up --stack ${cluster.offer.stack}, and then npx quorum inspect --stack ${stack}`,
     );

@@ -14,11 +14,11 @@ import {
   usedParts,
 } from "../../plan/platform/index.ts";
 import { isMapping, list, mapOf, valueAt } from "../../plan/util/index.ts";
-import { offerPath, parseOffer } from "../../program/cluster/read-offer.ts";
+import { readOffer } from "../../program/cluster/read-offer.ts";
 import { readForGuard } from "../stack/open-cluster.ts";
 import { lacksKubeconfig } from "../stack/open-engine.ts";
 import type { Run } from "../stack/run.ts";
-import { hasReason } from "../../system/kubectl-errors.ts";
+import { readPath } from "../../program/cluster/cluster-reads.ts";
 
 export interface Tenant extends Pick<Offer, "stack" | "owner"> {
   readonly namespace: string;
@@ -68,13 +68,9 @@ function changedParts(keys: readonly string[], from: Offer | undefined, to: Offe
   return changed.filter((key) => !changed.some((parent) => key.startsWith(`${parent}.`)));
 }
 
-async function liveOffer(kubectl: Kubectl): Promise<{ readonly offer: Offer | undefined }> {
-  const output = await kubectl.call(["get", "--raw", offerPath], { timeoutSeconds: 10 }).catch((error: unknown) => {
-    if (hasReason(error, "NotFound")) return "";
-    throw error;
-  });
-  return { offer: parseOffer(output) };
-}
+const liveOffer = async (kubectl: Kubectl): Promise<{ readonly offer: Offer | undefined }> => ({
+  offer: await readOffer((at) => readPath(kubectl, at)),
+});
 
 /** A step of each deployment. @throws if the cluster's owner would remove what a tenant uses */
 export async function protectTenants(run: Run): Promise<void> {

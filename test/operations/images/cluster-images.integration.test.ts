@@ -13,6 +13,7 @@ import { type CommandRun, installedCopy } from "../../support/installed-copy.ts"
 import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { releaseLabel } from "../../../src/engine/inventory/inventory.ts";
+import { staging, tenantRecord } from "../../support/tenant-files.ts";
 
 const runInClone = installedCopy();
 
@@ -218,4 +219,36 @@ test("other clones keep a rebuilt image until a rollback restores the earlier on
 
   expectOutput(await run("rollback 1 --stack live", "one"), "release 4 is deployed");
   expect([(await run(up, "one")).code, events(), digest(), await pull()]).toEqual([0, [], first, ["base", "one"]]);
+});
+
+test("stacks of one cluster delete only their own images, and promote them", async () => {
+  const { cluster, run, named, pull, events, port } = await newServer();
+  await run("up --stack live", "one");
+  const files = { "Pulumi.staging.yaml": staging, "cluster.staging.yaml": tenantRecord(cluster) };
+  const ofStaging = async () =>
+    (await new Repository(`127.0.0.1:${port}`, "tenants/staging/quorum/web").tags()).filter((tag) =>
+      tag.startsWith("digest-"),
+    ).length;
+  expectOutput(await run("up --stack staging", "two", files), "image web: sent 1 of 2 layers");
+  expectOutput(await run("up --stack staging", "three", files), "release 2 is deployed");
+  expectOutput(await run("deliver live --images-from staging", "other", files), "images from staging");
+  expect([events(), await pull(), await ofStaging()]).toEqual([[], ["base", "three"], 2]);
+
+  // Both releases of staging expire, while a third stack may be pushing.
+  await run("up --stack staging", "four", files);
+  cluster.remove(...named(/^ConfigMap\/quorum-release-staging.*\D[12]$/));
+  const lease = {
+    kind: "Lease",
+    metadata: { name: "quorum-blog", namespace: "quorum-system" },
+    spec: { holderIdentity: "ci", renewTime: new Date().toISOString(), leaseDurationSeconds: 3600 },
+  };
+  cluster.put(lease);
+  expect([(await run("up --stack staging", "four", files)).code, await ofStaging()]).toEqual([0, 3]);
+  cluster.remove(lease);
+  expectOutput(await run("up --stack staging", "four", files), "deleted 2 images");
+  expect(await pull()).toEqual(["base", "three"]);
+
+  await run("down --stack staging --yes", "four", files);
+  expectOutput(await run("up --stack live --images-from live", "one"), "deleted 1 image");
+  expect([await pull(), await ofStaging()]).toEqual([["base", "three"], 0]);
 });

@@ -66,7 +66,7 @@ export function neighbors({ shop, blog }: { shop: SmallShop; blog: Blog }): void
     const before = await shop.curl("https://staging.example.com");
     const node = await shop.kubectl("describe node");
     const free = Number(/Allocatable:\s+cpu: +(\d+)m/.exec(node)?.[1]) - Number(/cpu +(\d+)m \(/.exec(node)?.[1]);
-    const job = { image: "web", user: "1000", args: ["node", "--version"], resources: { cpuMillis: free + 50 } };
+    const job = { image: "web", user: "1000", args: ["node", "--version"], resources: { cpuMillis: free + 15 } };
     const up = "npx quorum up --stack prod --build";
     expect(await withChange(shop, "prod", { "jobs/migrate": job }, up)).toMatch(/pod shop-staging\S+ is preempted/);
     await expectPage("staging", before);

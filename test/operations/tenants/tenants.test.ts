@@ -1,0 +1,168 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { parse } from "yaml";
+import { valueAt } from "../../../src/plan/util/index.ts";
+import { installedRoot } from "../../support/commands/modules.ts";
+import { fakeProgram } from "../../support/fake-program.ts";
+import { installedCopy, projectText } from "../../support/installed-copy.ts";
+import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
+import { staging, tenantRecord } from "../../support/tenant-files.ts";
+
+const quorum = installedCopy();
+const image = `registry.example.com/web@sha256:${"1".repeat(64)}`;
+const web = (hostname: string) => ({ image, user: "1000", port: 8080, ingress: { hostname } });
+const live = {
+  edition: 4,
+  controlPlane: {
+    ...{ mode: "kubeadm", kubernetesVersion: "1.37.2", clusterName: "shop", ssh: { agent: true } },
+    hosts: { a: { address: "192.0.2.11", cpus: 2, memoryMiB: 3820 } },
+  },
+  ingress: { controller: "traefik" },
+  policy: { enforcement: "advisory" },
+  services: { web: web("shop.example.com") },
+  monitoring: { prometheus: { enabled: false }, metricsServer: { enabled: false } },
+};
+const tenant = { ...staging, services: { web: web("staging.example.com") } };
+
+async function deployedOwner() {
+  const { cluster, writes } = await fakeKubectl();
+  await fakeSsh();
+  fakeProgram("ssh-keygen", "");
+  const files: Record<string, string | Record<string, unknown>> = {
+    "Pulumi.live.yaml": live,
+    "cluster.live.yaml": "format: 1\n",
+  };
+  const run = async (line: string, changed = {}, exitCode = 0) => {
+    const { code, text } = await quorum(line, { ...files, ...changed });
+    expect(code, text).toBe(exitCode);
+    return text;
+  };
+  await run("up --stack live");
+  for (const name of ["staging", "prod"])
+    Object.assign(files, { [`Pulumi.${name}.yaml`]: tenant, [`cluster.${name}.yaml`]: tenantRecord(cluster) });
+  const podOf = (namespace: string) =>
+    valueAt(
+      cluster.objects.find(({ kind, metadata }) => kind === "Deployment" && metadata.namespace === namespace),
+      ["spec", "template", "spec"],
+    );
+  return { cluster, writes, run, podOf };
+}
+
+test("the owner keeps what a tenant uses, until that is removed", async () => {
+  const { run, writes } = await deployedOwner();
+  await run("up --stack staging");
+  writes.length = 0;
+  const named = "stack staging of shop-1, in namespace staging";
+  expect(await run("down --stack live --yes", {}, 1)).toContain(named);
+  const renamed = { "Pulumi.live.yaml": { ...live, ingress: { controller: "traefik", className: "edge" } } };
+  expect(await run("up --stack live", renamed, 1)).toContain(`${named}: ingress.className`);
+  expect(writes).toEqual([]);
+  await run("down --stack staging --yes");
+  await run("up --stack live", renamed);
+  expect(await run("up --stack staging", {}, 1)).toContain("npx quorum inspect --stack staging");
+  await run("down --stack live --yes");
+  expect(await run("up --stack staging", {}, 1)).toContain("run npx quorum up for stack live of shop-1");
+});
+
+test.each([
+  ["staging", "quorum-preemptible", { cpu: "20m", memory: "64Mi" }],
+  ["prod", "quorum-standard", { cpu: "100m", memory: "128Mi" }],
+])("the pods of tenant %s have %s, and the owner's limits", async (stack, priorityClassName, requests) => {
+  const { run, podOf } = await deployedOwner();
+  await run(`up --stack ${stack}`);
+  const limits = valueAt(podOf("apps"), ["containers", "0", "resources", "limits"]);
+  expect(podOf("staging")).toMatchObject({ priorityClassName, containers: [{ resources: { requests, limits } }] });
+});
+
+test("the pods of other stacks count unless they yield or wait, and never against a rollback", async () => {
+  const { run, cluster } = await deployedOwner();
+  await run("up --stack staging");
+  const size = { cpu: "2", memory: "3820Mi" };
+  cluster.put({
+    kind: "Node",
+    metadata: { name: "a" },
+    status: { capacity: size, allocatable: size, conditions: [{ type: "Ready", status: "True" }] },
+  });
+  const occupy = (namespace: string, spec: object) =>
+    cluster.put({
+      kind: "Pod",
+      metadata: { name: "large", namespace },
+      spec: { ...spec, containers: [{ resources: { requests: { memory: "3800Mi" } } }] },
+    });
+  for (const spec of [{}, { nodeName: "a", priorityClassName: "quorum-preemptible" }]) {
+    occupy("staging", spec);
+    await run("up --stack live", {
+      "Pulumi.live.yaml": { ...live, services: { web: { ...live.services.web, args: ["new"] } } },
+    });
+  }
+  occupy("staging", { nodeName: "a" });
+  expect(await run("up --stack live", {}, 1)).toContain("beside those of other stacks");
+  await run("rollback --stack live");
+  await run("preview --stack staging");
+  occupy("apps", { nodeName: "a" });
+  expect(await run("up --stack staging", {}, 1)).toContain(
+    "have 20 MiB of memory for pods beside those of other stacks",
+  );
+});
+
+test("two stacks of one name cannot back up to one place", async () => {
+  const { run, cluster } = await deployedOwner();
+  const repository = "s3:https://s3.example.com/volumes";
+  cluster.put({
+    kind: "Secret",
+    metadata: {
+      name: "volume-backup",
+      namespace: "other",
+      labels: { "quorum.dev/stack": "prod", "quorum.dev/owner": "shop-1" },
+    },
+    data: { "repository.db-data": btoa(`${repository}/prod.db-data`) },
+  });
+  const blog = (path: string) => ({
+    "Pulumi.yaml": projectText(installedRoot).replace("shop-1", "blog-1"),
+    "Pulumi.prod.yaml": {
+      ...tenant,
+      services: {
+        web: { ...tenant.services.web, volumes: { data: { mountPath: "/data", storageGiB: 1, backup: true } } },
+      },
+      backup: { repository: repository + path, password: "only for this test" },
+    },
+  });
+  expect(await run("up --stack prod", blog(""), 1)).toContain("is also that of stack prod of shop-1");
+  await run("preview --stack prod", blog("/staging"));
+});
+
+test.each(["", " --context kubernetes-admin@shop", " --host root@192.0.2.11"])(
+  "new staging --from live%s shares the servers, also after they have changed",
+  async (flags) => {
+    await fakeKubectl();
+    const asked: string[] = [];
+    await fakeSsh((address) => void asked.push(address));
+    const { text, root } = await quorum(`new staging --from live --domain test.example.com${flags}`, {
+      "Pulumi.live.yaml": live,
+    });
+    expect(text).toContain("first prepare the servers for further stacks: npx quorum up --stack live");
+    const written = readFileSync(join(root, "Pulumi.staging.yaml"), "utf8");
+    expect(parse(written).config["quorum:services"]).toEqual({ web: { ingress: { hostname: "test.example.com" } } });
+    const hosts = { a: { address: "192.0.2.13", role: "worker" }, b: { address: "192.0.2.12", cpus: 4 } };
+    const moved = { ...live, controlPlane: { ...live.controlPlane, hosts, etcd: { quotaMiB: 4096 } } };
+    asked.length = 0;
+    const inspected = await quorum("inspect --stack staging", {
+      "Pulumi.live.yaml": moved,
+      "Pulumi.staging.yaml": written,
+    });
+    expect([inspected.code, asked], inspected.text).toEqual([0, [expect.stringContaining("192.0.2.12")]]);
+  },
+);
+
+test.each([
+  ["--domain shop.example.com", {}, "stack live serves that name"],
+  ["--domain api=a.example.com", {}, "it must name web"],
+  ["--host root@192.0.2.99", {}, "remove --host to share the servers of live"],
+  ["--domain a.example.com", { edition: 3 }, "sharing its servers needs 4"],
+])("new staging --from live %s with %j is refused", async (flags, changed, message) => {
+  const { code, text } = await quorum(`new staging --from live ${flags}`, {
+    "Pulumi.live.yaml": { ...live, ...changed },
+  });
+  expect([code, text]).toEqual([1, expect.stringContaining(message)]);
+});
