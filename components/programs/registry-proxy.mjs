@@ -6,9 +6,9 @@ const digest = "sha256:[0-9a-f]{64}";
 const endpoint = `(?:tags/list|manifests/(?:${digest}|\\w[\\w.-]*)|blobs/${digest}|blobs/uploads/[0-9a-f-]*)`;
 const parameters = ["digest", "_state", "n", "last"];
 
-/** @param prefix of the allowed repositories, which continue with `-NUMBER/NAME` */
+/** @param prefix of the allowed repositories, which continue with `-NUMBER/quorum/NAME` */
 export function createProxy(registry, prefix) {
-  const repository = `${prefix}-\\d+/[a-z0-9][a-z0-9._-]*`;
+  const repository = `${prefix}-\\d+/quorum/[a-z0-9][a-z0-9._-]*`;
   const isOwn = (name) => new RegExp(`^${repository}$`).test(name);
   const allowed = new RegExp(`^/v2/(?:${repository}/${endpoint})?$`);
 
@@ -17,7 +17,9 @@ export function createProxy(registry, prefix) {
     if (pathname === "/v2/_catalog")
       return reply(outgoing, 200, { repositories: (await catalog(registry)).filter(isOwn) });
     if (!allowed.test(pathname))
-      return reply(outgoing, 403, { errors: [{ code: "DENIED", message: `only ${prefix}-NUMBER/NAME is allowed` }] });
+      return reply(outgoing, 403, {
+        errors: [{ code: "DENIED", message: `only ${prefix}-NUMBER/quorum/NAME is allowed` }],
+      });
     // A mount copies a layer from another repository.
     const names = isOwn(searchParams.get("from")) ? [...parameters, "mount", "from"] : parameters;
     const url = new URL(pathname, registry);

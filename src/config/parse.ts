@@ -71,7 +71,7 @@ export interface Config extends Omit<Sections, "requestedParts" | "scrapeJobs"> 
   readonly measuredRequests?: MeasuredRequests;
   /** Whether the stack is deleted as a whole, such as that of a pull request. @default false */
   readonly ephemeral?: boolean;
-  /** Whether an administrator has prepared its only namespace, with the limits and the policies. @default false */
+  /** For a template with prepared namespaces, whether the stack is in one, unlike in a render. Undefined for any other file. */
   readonly prepared?: boolean;
   /** Keys of the volumes, manifests and charts that say `backup: false`, which is also the default. */
   readonly withoutBackup: readonly string[];

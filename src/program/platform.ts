@@ -118,6 +118,8 @@ export function createPlatform(context: StackContext): Platform {
     for (const place of routed) grantRoutes(`routes-${place}`, nameOf(place), offered.namespace, { provider });
   const generated = new Map<NamespaceRole, pulumi.Output<string>>();
   const jobOf = (namespaceRole: NamespaceRole) => {
+    // The stacks of such a template have no second namespace.
+    if (config.prepared !== undefined) return undefined;
     const job = generatorOf(namespaceRole);
     return job.place === namespaceRole ? undefined : { namespace: nameOf(job.place), name: job.name };
   };

@@ -186,7 +186,14 @@ function podSettingsOf(workloads: readonly StoppedWorkload[], service: string, n
   if (own === undefined) throw new Error(`${service} has no pods in ${namespace}; npx quorum up creates them`);
   const { spec = { containers: [] } } = templateOf(own.object);
   const container = spec.containers.find(({ name }) => name === service) ?? spec.containers[0];
-  const kept = ["hostUsers", "imagePullSecrets", "nodeSelector", "securityContext", "tolerations"] as const;
+  const kept = [
+    "hostUsers",
+    "imagePullSecrets",
+    "nodeSelector",
+    "priorityClassName",
+    "securityContext",
+    "tolerations",
+  ] as const;
   return {
     image: container?.image ?? "",
     pod: Object.fromEntries(kept.flatMap((field) => (spec[field] === undefined ? [] : [[field, spec[field]]]))),

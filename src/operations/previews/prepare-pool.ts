@@ -56,6 +56,7 @@ export async function preparePool(run: Run, kubectl: Kubectl, account: string): 
     ...id,
     template,
     account: { name: account, namespace: systemNamespace },
+    yields: offerOf(config) !== undefined,
     hostnames: hostnamesIn(objects),
     images: allowedImages(config, namespacesOf(id)),
   };

@@ -107,7 +107,8 @@ export function storeNamespaceOf({ path }: SecretKey, config: Config): string | 
 }
 
 /** All namespaces in which a stack can have a store. */
-export function storeNamespaces({ namespaces, charts, manifests }: Config): string[] {
+export function storeNamespaces({ namespaces, charts, manifests, prepared }: Config): string[] {
+  if (prepared === true) return [namespaces.apps];
   const roles = [...Object.values(appNamespaceRoles), "monitoring", "registry"] as const;
   const entries = [...Object.values(charts), ...Object.values(manifests)];
   return [...roles.map((role) => namespaces[role]), ...entries.flatMap(({ namespace }) => namespace ?? [])];

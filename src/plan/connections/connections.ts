@@ -58,6 +58,8 @@ export interface JobConnections extends SecuredPods, Slice<JobKeys, "call?" | "a
 
 /** The parts of a configuration that determine network access. */
 export interface ConnectionSettings extends PlatformSettings {
+  /** Whether the stack has only a prepared namespace. @default false */
+  readonly prepared?: boolean | undefined;
   readonly services: Readonly<Record<string, ServiceConnections>>;
   readonly jobs: Readonly<Record<string, JobConnections>>;
   readonly monitoring: PlatformSettings["monitoring"] & DatasourceInputs["monitoring"];
@@ -85,7 +87,10 @@ export function planConnections(settings: ConnectionSettings): ConnectionPlan {
   const services = Object.entries(settings.services).map(([name, item]) => service(name, item));
   const jobs = Object.entries(settings.jobs).map(([name, item]) => job(name, item));
   const parties = [...services, ...jobs, ...added.parties, ...platform.parties].sort(byNamespaceRoleAndApp);
-  const places = [...new Set<NamespaceRole>(["apps", "monitoring", ...parties.map(({ place }) => place)])].sort();
+  const places: NamespaceRole[] =
+    settings.prepared === true
+      ? ["apps"]
+      : [...new Set<NamespaceRole>(["apps", "monitoring", ...parties.map(({ place }) => place)])].sort();
   return {
     parties,
     places,

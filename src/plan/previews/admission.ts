@@ -60,7 +60,7 @@ function ingressPolicy({ hostnames }: Pool): Policy {
   };
 }
 
-function podPolicy({ images }: Pool): Policy {
+function podPolicy({ images, yields }: Pool): Policy {
   const { prefixes, exact } = trustedReferences(images);
   // A node starts any image of its cache, also by its ID, without asking a registry.
   const isAllowed = `i in ${literal(exact)} || ${literal(prefixes)}.exists(p, i.startsWith(p))`;
@@ -72,9 +72,10 @@ function podPolicy({ images }: Pool): Policy {
         `(${imagesOf("object")}).all(i, ${isAllowed} || (oldObject != null && i in ${imagesOf("oldObject")}))`,
         "can only run its own builds, Docker's official images, and the images that its template had at npx quorum credentials create",
       ],
+      // cert-manager's solvers have no class.
       [
-        `object.spec.?priorityClassName.orValue('') in ${literal(["", preemptibleClass.name])}`,
-        `can have no other PriorityClass than ${preemptibleClass.name}`,
+        `object.spec.?priorityClassName.orValue('') == ${literal(yields ? preemptibleClass.name : "")} || oldObject != null || request.userInfo.username.startsWith('system:serviceaccount:cert-manager:')`,
+        yields ? `must have the PriorityClass ${preemptibleClass.name}` : "cannot have a PriorityClass",
       ],
     ],
   };

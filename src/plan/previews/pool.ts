@@ -11,6 +11,8 @@ export interface Pool {
   readonly hostnames: readonly string[];
   /** The registries and repositories whose images can run. */
   readonly images: readonly string[];
+  /** Whether the stacks are tenants, whose pods must yield to production. */
+  readonly yields: boolean;
 }
 
 export const poolName = (template: string, owner: string): string =>

@@ -40,6 +40,7 @@ import {
 } from "./scrape-targets.ts";
 import { isForbidden } from "../../system/kubectl-errors.ts";
 import { readOffer } from "./read-offer.ts";
+import { previewLabel } from "../../plan/platform/index.ts";
 
 /** A property of the cluster that could not be read. */
 export interface UnreadFact {
@@ -110,8 +111,14 @@ export async function readCluster(
     const autoMode = found === "eks-auto" ? await read<LiveConfigMap>(systemConfigMap("amazon-vpc-cni")) : undefined;
     return enforcerOf(await items<LiveDaemonSet>("/apis/apps/v1/daemonsets"), found, autoMode);
   });
+  // Preparing previews must not outdate the records of all stacks.
   const volumeClasses = once(async () =>
-    classesOf(await items<LiveClass>("/apis/storage.k8s.io/v1/storageclasses"), "storageclass"),
+    classesOf(
+      (await items<LiveClass>("/apis/storage.k8s.io/v1/storageclasses")).filter(
+        ({ metadata }) => metadata.labels?.[previewLabel] === undefined,
+      ),
+      "storageclass",
+    ),
   );
   const offer = once(async () => {
     const found = await readOffer(read);

@@ -11,7 +11,7 @@ async function listen(server: Server): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-const own = "tenants/preview-shop-1/web";
+const own = "tenants/preview-shop-1/quorum/web";
 const registry = createServer((request, response) => {
   if (request.url === "/v2/_catalog")
     response.setHeader("link", '</v2/_catalog?last=a>; rel="next"').end('{"repositories":["quorum/web"]}');
@@ -42,9 +42,9 @@ test("layers are mounted only from the pool's repositories", async () => {
 
 test.each([
   "quorum/web",
-  "tenants/preview-shop-other-1/web",
-  `${own}/../../../quorum/web`,
-  `${own}%2f..%2f..%2f..%2fquorum%2fweb`,
+  "tenants/preview-shop-other-1/quorum/web",
+  `${own}/../../../../quorum/web`,
+  `${own}%2f..%2f..%2f..%2f..%2fquorum%2fweb`,
 ])("%s is denied", async (repository) => {
   const [response] = (await once(get(proxy, { path: `/v2/${repository}/tags/list` }), "response")) as [IncomingMessage];
   expect(response.resume().statusCode).toBe(403);
