@@ -12,6 +12,7 @@ Pulumi.dev.yaml: |
       { mode: kubeadm, local: true, kubernetesVersion: 1.37.2, clusterName: dev, hosts: { local-1: { address: 10.210.0.11 } } }
     quorum:images: { registry: "localhost:5000", mirror: "localhost:5000", builds: { web: { context: . } } }
     quorum:services: { web: { image: web, port: 8000 } }
+Pulumi.staging.yaml: "config: { quorum:extends: base.yaml }"
 base.yaml: |
   config:
     quorum:edition: 4
