@@ -36,6 +36,7 @@ test("advice is printed once and then counted, in any clone, but a danger to dat
     expect.stringContaining("volumes.files.backup has no effect"),
     expect.stringMatching(/^nothing to change/),
     expect.stringMatching(/^\d unchanged warnings, listed by: npx quorum preview --stack staging$/),
+    expect.stringContaining("warning: http://shop.example.com is not served"),
     "urls.web  http://shop.example.com",
   ]);
   expect((await run("preview", "staging", { volumes })).match(forProduction)).toHaveLength(3);

@@ -31,7 +31,7 @@ export async function probeUrl(url: string, port: number): Promise<string | unde
   sent.once("socket", (socket) =>
     socket.once("secureConnect", () => {
       const certificate = (socket as TLSSocket).getPeerX509Certificate();
-      if (certificate?.subject.includes("TRAEFIK DEFAULT CERT")) fault = "is Traefik's self-signed one";
+      if (certificate?.subject === "CN=TRAEFIK DEFAULT CERT") fault = "is Traefik's self-signed one";
       else fault = certificate && certificateFault(certificate, [hostname]);
     }),
   );

@@ -6,7 +6,8 @@ import { probeUrl } from "../../../src/operations/deploy/probe-url.ts";
 import { ownCertificate } from "../../support/own-certificate.ts";
 
 it("it reports a wrong certificate and the errors of a gateway, but no answer of the app", async () => {
-  await using server = createServer(ownCertificate("*.example.com"), ({ url = "" }, response) =>
+  // A certificate from an ACME server may have no subject.
+  await using server = createServer(ownCertificate("*.example.com", "/"), ({ url = "" }, response) =>
     response.writeHead(Number(url.slice(1))).end(),
   );
   await once(server.listen(0, "127.0.0.1"), "listening");
