@@ -23,10 +23,10 @@ const localPath: Requests = { cpuMillis: 5, memoryMiB: 24 };
 /** The same for a tenant, whose Prometheus has only the series of its own namespaces, up to this estimate of them. */
 const ofTenant = {
   series: 10_000,
-  prometheus: { cpuMillis: 10, memoryMiB: 56 },
-  alertmanager: { cpuMillis: 2, memoryMiB: 16 },
-  blackboxExporter: { cpuMillis: 2, memoryMiB: 12 },
-  databaseExporter: { cpuMillis: 2, memoryMiB: 8 },
+  prometheus: { cpuMillis: 15, memoryMiB: 48 },
+  alertmanager: { cpuMillis: 2, memoryMiB: 20 },
+  blackboxExporter: { cpuMillis: 2, memoryMiB: 14 },
+  databaseExporter: { cpuMillis: 3, memoryMiB: 9 },
 } as const;
 
 type MeasuredPart = keyof typeof ofMonitoring;

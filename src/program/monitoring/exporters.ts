@@ -5,6 +5,7 @@ import { blackboxExporter, noExporters, partPriorityClass, type WatchedDatabase 
 import { listOf } from "../../plan/util/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
+import { priorityPlatform } from "../../plan/platform/index.ts";
 
 /** Creates the exporters that watch sites and databases. */
 export function createServiceExporters(
@@ -19,7 +20,7 @@ export function createServiceExporters(
       {
         namespace: platform.nameOf("monitoring"),
         image: images.thirdParty(blackboxExporter.image),
-        priorityClassName: partPriorityClass(config.platform),
+        priorityClassName: partPriorityClass(priorityPlatform(config)),
       },
       { provider },
     );

@@ -9,6 +9,7 @@ import {
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
 import { hasLowPriority } from "../low-priority.ts";
+import { priorityPlatform } from "../../plan/platform/index.ts";
 
 /** Dashboards, logs and traces. The log agent is not among them, as it could not move to a node with room. */
 const yieldingParts: readonly (PartName | "kiali")[] = [
@@ -23,8 +24,9 @@ const yieldingParts: readonly (PartName | "kiali")[] = [
 ];
 
 export function priorityClassOfPart(part: PartName | "kiali", config: StackContext["config"]): string | undefined {
-  const { platform } = config;
-  const yields = platform === "owned" && hasLowPriority(config) && yieldingParts.includes(part);
+  const platform = priorityPlatform(config);
+  const yields =
+    platform === "owned" && (config.platform === "shared" || hasLowPriority(config)) && yieldingParts.includes(part);
   return yields ? lowPriorityClass.name : partPriorityClass(platform);
 }
 

@@ -69,7 +69,10 @@ const alertsOf = (namespace: string) =>
 describe.skipIf(isMissing(promtool))("if a shop and its tenant both fail", () => {
   it("the shop has only its own alerts", async () => {
     const { prometheusFiles } = await shopAndBlog().shop.render();
+    const [, expected] =
+      /expected_series\s+expr: vector\((\d+)/.exec(prometheusFiles["configured-scrapes.rules.yml"] ?? "") ?? [];
     const copies = {
+      'prometheus_tsdb_head_series{namespace="monitoring"}': `${Number(expected) + 1000}x20`,
       'up{job="quorum-tenants", quorum_tenant="my-blog-monitoring"}': "0x20",
       // If the owner's rules read this, they would report its own database.
       'database:connections:ratio{namespace="apps", service="db", quorum_tenant="my-blog-monitoring"}': "1x20",

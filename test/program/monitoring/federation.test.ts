@@ -25,7 +25,7 @@ it("a tenant with PostgreSQL, Redis and a receiver requests at most 100 MiB besi
     "quorum-exporter-db",
   ]);
   expect(sum(added.map(({ memoryMiB }) => memoryMiB))).toBeLessThanOrEqual(100);
-  expect(sum(added.map(({ cpuMillis }) => cpuMillis))).toBeLessThanOrEqual(20);
+  expect(sum(added.map(({ cpuMillis }) => cpuMillis))).toBeLessThanOrEqual(25);
   expect(backupSilence(blog.config)).toBeUndefined();
   expect(usedParts(blog.config)).toEqual(expect.arrayContaining(["monitoring.metrics", "monitoring.logs"]));
 });

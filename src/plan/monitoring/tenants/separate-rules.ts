@@ -20,6 +20,8 @@ export const tenantRules = (files: RuleFiles): RuleFiles => withoutKeys(files, .
 /** Alerts look back some minutes, so they outlast a deleted namespace. */
 const tenantNamespaces = `last_over_time(kube_namespace_labels{label_${tenantLabel.replaceAll(/\W/g, "_")}="true"}[30m])`;
 const tenantBackends = "quorum:tenant_backend_info";
+/** The owner's estimate cannot know its tenants. Each of their namespaces gets the series of about ten pods. */
+const tenantSeries = `1500 * (count(${tenantNamespaces}) or vector(0))`;
 const copiedNames = new Set([
   ...shownRecords,
   ...shownMetrics,
@@ -55,7 +57,11 @@ const ruleFile = (groups: readonly object[]): string =>
   stringify({ groups }, { lineWidth: 0, aliasDuplicateObjects: false });
 
 function ownExpression({ expr, alert, record = "" }: ParsedRule): string {
-  const own = withoutCopies(expr);
+  const own = withoutCopies(
+    alert === "PrometheusTooManySeries"
+      ? expr.replace("quorum:prometheus_expected_series", `($& + ${tenantSeries})`)
+      : expr,
+  );
   if (typeof alert !== "string" && !shownRecords.includes(record)) return own;
   const filtered = [
     // The expression may end with a comment.
@@ -89,7 +95,7 @@ const namespaceWords = 10;
 
 /** Traefik's series have a route's namespace only at the start of its name, and PromQL joins only equal labels, so each prefix is tried. */
 function backendRule(): ParsedRule {
-  const all = "group by (service) (traefik_service_requests_total)";
+  const all = 'group by (service) ({__name__=~"traefik_(router|service)_requests_total"})';
   const prefixes = Array.from(
     { length: namespaceWords },
     (_, hyphens) =>

@@ -41,7 +41,7 @@ npx quorum up --stack prod`);
     expect(await blog.typed("npx quorum status web --json --stack prod")).toContain("peakMemoryMiB");
     const page = await blog.typed(`node_modules/.bin/quorum open dashboards --port 18080 --stack prod >/dev/null &
 trap "kill -INT $!" EXIT
-curl -sS --retry 30 --retry-delay 1 --retry-connrefused http://127.0.0.1:18080/`);
+curl -sSL --retry 30 --retry-delay 1 --retry-connrefused http://127.0.0.1:18080/`);
     expect(page).toContain("<html");
   });
 
