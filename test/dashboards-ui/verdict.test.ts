@@ -40,3 +40,12 @@ describe("the first line of the overview", () => {
     );
   });
 });
+
+it("a service whose name several stacks have is named with its namespace", () => {
+  const services = ["apps", "blog"].map((namespace) => ({
+    name: "web",
+    namespace,
+    checks: [{ isUp: namespace === "apps" }],
+  }));
+  expect(verdictOf({ workloads: [], alerts: 0, services, missing: [] }).text).toMatch(/^Requests to blog\/web fail\./);
+});

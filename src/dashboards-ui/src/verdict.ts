@@ -5,6 +5,7 @@ export interface Known {
   readonly alerts: number;
   readonly services: readonly {
     readonly name: string;
+    readonly namespace?: string;
     /** Undefined if they are not counted. */
     readonly requests?: { readonly errors: number | undefined } | undefined;
     /** The checks of its Service and its public URL; none if it has no visitors. */
@@ -28,8 +29,9 @@ export function verdictOf({ workloads, alerts, services, missing }: Known): {
   const failing = services.filter(
     ({ checks, requests }) => checks.some(({ isUp }) => !isUp) || (requests?.errors ?? 0) >= highErrorRatio,
   );
+  const isAmbiguous = (name: string): boolean => services.filter((service) => service.name === name).length > 1;
   const faults = [
-    ...failing.map(({ name }) => `requests to ${name} fail`),
+    ...failing.map(({ name, namespace = "" }) => `requests to ${isAmbiguous(name) ? `${namespace}/` : ""}${name} fail`),
     ...counted(
       workloads.filter(({ wanted, ready }) => ready < wanted).length,
       "workload lacks ready pods",
