@@ -5,6 +5,7 @@ import { readStart, succeed } from "./support/quorum.ts";
 import { failedVisits } from "./support/rented/from-router.ts";
 import { Internet } from "./support/rented/internet.ts";
 import { fromGuide, SmallShop, smallServer } from "./support/rented/small-shop.ts";
+import { fromSharing, stagingSecrets } from "./support/rented/sharing-guide.ts";
 
 /** The guide to rented servers, with the installed package. `test/soak/servers/one-server.test.ts` follows the rest of it. */
 const [internet, server, shop] = [new Internet(), smallServer(1), new SmallShop()];
@@ -78,6 +79,18 @@ test("no request fails during a change and its rollback", async () => {
     await expectRelease("first");
   });
   expect(failed).toEqual([]);
+});
+
+test("staging shares the server, with its own database, and production fails no request", async () => {
+  internet.setRecords({ "shop.example.com": [server.address], "staging.example.com": [server.address] });
+  shop.write({ "../staging.env": stagingSecrets });
+  await shop.shown(fromSharing("new staging"));
+  expect(await failedVisits([server], () => shop.shown(fromSharing("staging.env")))).toEqual([]);
+  await expect
+    .poll(() => shop.curl("https://staging.example.com/orders"), { timeout: 60_000 })
+    .toBe("0 ordered, 0 shipped");
+  expect(await shop.shown("! npx quorum down --stack prod")).toContain("stack staging of shop-");
+  await shop.shown("npx quorum down --stack staging --yes");
 });
 
 test("with backups and a receiver, someone is notified, and a dropped table comes back", async () => {

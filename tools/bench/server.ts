@@ -5,7 +5,7 @@ import { describeUse, platformUse, podUse } from "../../test/soak/support/pod-us
 import { fromGuide, SmallShop, smallServer } from "../../test/e2e/support/rented/small-shop.ts";
 import { type BenchOptions, median, timed } from "./measure.ts";
 import { type Row, spread } from "./table.ts";
-import { fromSharing, stagingSecrets } from "../../test/soak/support/shared-server/guide.ts";
+import { fromSharing, stagingSecrets } from "../../test/e2e/support/rented/sharing-guide.ts";
 
 /** From a bare server to HTTPS, deployments of one changed line, what the platform then requests and uses, and a further stack. */
 export async function benchServer({ rounds = 3, log }: BenchOptions): Promise<Row[]> {

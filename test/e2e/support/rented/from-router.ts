@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { expect } from "vitest";
+import { expect, vi } from "vitest";
 import { findProgram, install } from "../../../../src/local/packages.ts";
 import { run } from "../../../../src/system/run.ts";
 import { file, withRouter } from "./internet.ts";
@@ -13,7 +13,7 @@ async function started(...command: string[]) {
   for (const stream of [child.stdout, child.stderr])
     stream.setEncoding("latin1").on("data", (text: string) => (output += text));
   const ended = once(child, "close").then(() => output);
-  await expect.poll(() => output, { timeout: 60_000 }).not.toBe("");
+  await vi.waitUntil(() => output !== "", { timeout: 60_000 });
   return { ended, stop: () => void child.kill() };
 }
 

@@ -122,9 +122,14 @@ git init --quiet && npm install -D ${archive ?? (await packageArchive())}`);
     await this.setSecrets();
   }
 
-  async setSecrets(): Promise<void> {
+  async setSecrets(stack = "prod"): Promise<void> {
     const values = ["password-of-the-test-backups", storeKey, storeKey, "http://hooks.example.com/slack"];
-    await this.shown(fromGuide("secret set").replaceAll(/^/gm, () => `echo ${values.shift() ?? ""} | `));
+    // Staging inherits the backups, and not the receiver.
+    const lines = fromGuide("secret set")
+      .split("\n", stack === "prod" ? 4 : 3)
+      .join("\n")
+      .replaceAll("prod", stack);
+    await this.shown(lines.replaceAll(/^/gm, () => `echo ${values.shift() ?? ""} | `));
   }
 
   async commit(): Promise<void> {

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { withKeys } from "../../../e2e/support/rented/prod-stack.ts";
 import type { SmallShop } from "../../../e2e/support/rented/small-shop.ts";
 import type { Blog } from "./blog.ts";
-import { fromSharing } from "./guide.ts";
+import { fromSharing } from "../../../e2e/support/rented/sharing-guide.ts";
 
 export function neighbors({ shop, blog }: { shop: SmallShop; blog: Blog }): void {
   const expectPage = (name: string, text: string) =>

@@ -1,4 +1,4 @@
-import { smallServer } from "../../../e2e/support/rented/small-shop.ts";
+import { smallServer } from "./small-shop.ts";
 import { blockWith } from "../../../support/code-blocks.ts";
 
 /** A code block of the guide to a shared server, with the test's address. */
