@@ -14,7 +14,7 @@ import { registryPort } from "../../local/local-registry.ts";
 import { isToolContext } from "../../local/tool-clusters.ts";
 import { sharesAddresses } from "../../plan/cluster/index.ts";
 import { alertSilence } from "../../plan/monitoring/rules/index.ts";
-import { offerOf, platformProblems } from "../../plan/platform/index.ts";
+import { platformProblems } from "../../plan/platform/index.ts";
 import { isMapping, list, listOf, mapOf, present, type Problem, stringsIn, valueAt } from "../../plan/util/index.ts";
 import { secretsInSections } from "../../operations/records/secret-keys.ts";
 import { usesClusterRegistry } from "../../plan/images/index.ts";
@@ -102,7 +102,7 @@ export function ownSettings(extension: Extension): OwnSettings {
     sections: {
       controlPlane: { ...named, ...(cluster.login === undefined && mapOf(controlPlane)) },
       ...patch,
-      ...(offerOf(first.config) === undefined && cluster.offer && tenantSections(cluster.offer)),
+      ...(cluster.offer && tenantSections(cluster.offer)),
     },
     others: mapOf(mapSecrets(others, "", () => ({ secure: "unset" }))),
     hostnames,
