@@ -70,11 +70,20 @@ function readPages(sections: Readonly<Record<string, JsonSchema>>): Page[] {
 }
 
 function partsOf(mappings: readonly Mapping[], parent: string, depth: number): Part[] {
-  return mappings.flatMap((mapping) => {
+  return mappings.flatMap((mapping, index) => {
     const path = parent + mapping.suffix;
     const subject = depth === 0 ? "Keys" : `\`${path.replace(/^quorum:\w+(\.NAME)?\./, "")}\``;
     const heading = mapping.variant === undefined ? subject : `${subject} with \`${mapping.variant}\``;
-    const below = mapping.keys.flatMap((key) => partsOf(key.mappings, `${path}.${key.name}`, depth + 1));
+    const later = mappings.slice(index + 1).flatMap(({ keys }) => keys);
+    const below = mapping.keys.flatMap((key) => {
+      // A key that has other fields in a later variant needs a heading of its own.
+      const differs = later.some((other) => other.name === key.name && !isSame(other.mappings, key.mappings));
+      const suffix = differs ? ` with \`${mapping.variant ?? ""}\`` : "";
+      return partsOf(key.mappings, `${path}.${key.name}`, depth + 1).map((part) => ({
+        ...part,
+        heading: part.heading + suffix,
+      }));
+    });
     return [{ mapping, path, heading, depth }, ...below];
   });
 }
