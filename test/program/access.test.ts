@@ -84,13 +84,15 @@ describe("components exposed by hostname", () => {
         .flatMap(({ name, namespace }) => (name === "traefik" ? [namespace] : []))
         .sort();
     const watches = (recording: Recording) =>
-      JSON.stringify(recording.get("ingress-controller-deployment").inputs).match(/metadata\.name in \(([^)]*)\)/)?.[1];
+      JSON.stringify(recording.get("ingress-controller-deployment").inputs).match(
+        /"NAMESPACES","value":"([^"]*)"/,
+      )?.[1];
     expect(traefikRoles(made)).toEqual(["apps", "ingress", "monitoring"]);
-    expect(watches(made)).toBe("apps, monitoring, ingress");
+    expect(watches(made)).toBe("apps,monitoring,ingress");
     const monitoring = { ...prod["monitoring"], grafana: {} };
     const others = await run({ ...prod, monitoring, ingress: { controller: "traefik" } });
     expect(traefikRoles(others)).toEqual(["apps", "ingress"]);
-    expect(watches(others)).toBe("apps, ingress");
+    expect(watches(others)).toBe("apps,ingress");
   });
 
   it("can connect to the identity provider on each of its ports", () => {

@@ -2,8 +2,8 @@ import dns from "node:dns/promises";
 import { afterEach, expect, test, vi } from "vitest";
 import { holdOrders } from "../../../src/operations/deploy/hold-orders.ts";
 import { type Config, parseConfig } from "../../../src/config/parse.ts";
-import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
-import { hostPortAddresses } from "../../../src/plan/ingress/index.ts";
+import { type Kubectl, KubectlError } from "../../../src/engine/kubernetes/kubectl.ts";
+import { hostPortAddresses, ingressOffer } from "../../../src/plan/ingress/index.ts";
 import { stackSections } from "../../support/stack-sections.ts";
 
 const config = parseConfig({ ...stackSections("rented"), edition: 4 });
@@ -49,4 +49,20 @@ test.each<[string, boolean, Case]>([
   };
   await holdOrders(kubectl as unknown as Kubectl, { ...config, ...keys });
   expect(JSON.stringify(kubectl.apply.mock.calls).includes("pay.example.com")).toBe(isHeld);
+});
+
+test("a tenant reads only its namespaces and has its own policy, which its CI need not be able to create", async () => {
+  vi.spyOn(dns.Resolver.prototype, "resolve4").mockResolvedValue([other]);
+  vi.spyOn(dns.Resolver.prototype, "resolve6").mockResolvedValue([]);
+  const kubectl = {
+    get: () => Promise.resolve([]),
+    call: vi.fn().mockResolvedValue('{"items":[]}'),
+    apply: vi.fn().mockRejectedValue(new KubectlError(["Error from server (Forbidden)"])),
+  };
+  const ingress = { ...config.ingress, acme: undefined, offered: ingressOffer(config, "ingress") };
+  const tenant = { ...config, ingress, controlPlane: { mode: "existing" } } as Config;
+  const [record] = await holdOrders(kubectl as unknown as Kubectl, tenant);
+  expect(record?.text).toContain(` A ${own}`);
+  expect(JSON.stringify(kubectl.apply.mock.calls)).toContain("quorum-acme-hold.apps");
+  expect(JSON.stringify(kubectl.call.mock.calls)).not.toContain("--all-namespaces");
 });
