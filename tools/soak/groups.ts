@@ -249,6 +249,7 @@ const table = {
       ...controlPlane,
       ...ingress,
       ...["src/cli/init/", "src/operations/images/cluster-images"],
+      ...["src/plan/previews/", "src/operations/previews/", "components/programs/registry-proxy"],
       ...under("src/operations/deploy", "certificates check-capacity dns-records hold-orders unchanged-hosts"),
       ...under("src", "plan/capacity/ plan/platform/registry program/cluster-registry"),
       ...under("src/config", "acme cluster-registry image-collection"),

@@ -1,4 +1,5 @@
 import { ownerLabel, stackLabel } from "../../../components/platform/stack-labels.ts";
+import { preparedNamespace } from "../../config/prepared-namespace.ts";
 
 /** A stack's identity in a cluster: another repository may have a stack with the same name there. */
 export interface StackHome {
@@ -21,6 +22,9 @@ export function plainHome(stack: string, owner?: string): StackHome {
  * name is enough for them.
  */
 export function isOurs(labels: Readonly<Record<string, string>> | undefined, home: StackHome): boolean {
+  // A prepared namespace has the labels of the template.
+  const prepared = preparedNamespace();
+  if (prepared !== undefined && labels?.["kubernetes.io/metadata.name"] === prepared) return true;
   if (labels?.[stackLabel] !== home.stack) return false;
   const owner = labels[ownerLabel];
   return owner === home.owner || (owner === undefined && home.name === home.stack);

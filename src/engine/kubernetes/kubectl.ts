@@ -14,7 +14,7 @@ export {
   KubectlError,
   NoResponseError,
 } from "../../system/kubectl-errors.ts";
-import { preparedPool } from "../../config/prepared-namespace.ts";
+import { preparedNamespace, preparedPool } from "../../config/prepared-namespace.ts";
 
 /** The namespace of the inventories, Leases and releases of all stacks. */
 export const systemNamespace = "quorum-system";
@@ -114,6 +114,8 @@ export class Kubectl extends KubectlClient {
    * gets the objects of those that have the label too.
    */
   async listByLabel(kinds: readonly { apiVersion: string; kind: string }[], selector: string): Promise<KubeObject[]> {
+    const prepared = preparedNamespace();
+    if (prepared !== undefined) return this.#listIn(["-n", prepared], kinds, selector);
     return this.#listIn(["-A"], kinds, selector).catch(async (error: unknown) => {
       if (!isForbidden(error)) throw error;
       const namespaces = await this.#listIn([], [{ apiVersion: "v1", kind: "Namespace" }], selector);

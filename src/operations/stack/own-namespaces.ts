@@ -4,7 +4,6 @@ import { isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import type { StackId } from "../records/release-store.ts";
 import type { StackNamespace } from "../records/outline.ts";
-import { preparedNamespace } from "../../config/prepared-namespace.ts";
 
 /**
  * Two stack files can name the same namespace, but only one of them is deployed there.
@@ -20,8 +19,6 @@ export async function refuseOtherNamespaces(
   for (const { metadata } of await readNamespaces(kubectl, [...roles.keys()])) {
     const { name, labels = {} } = metadata;
     const { [stackLabel]: other, [ownerLabel]: owner } = labels;
-    // It has the labels of the template.
-    if (name === preparedNamespace()) continue;
     const role = roles.get(name);
     if (isOurs(labels, plainHome(id.stack, id.owner)) || (other === undefined && role === undefined)) continue;
     const key = role === undefined ? "the namespace of its manifests or chart" : `quorum:namespaces.${role}`;

@@ -1,7 +1,7 @@
 import { trustedReferences } from "../images/index.ts";
 import { supportedAnnotations } from "../ingress/index.ts";
 import type { ChartObject } from "../objects/index.ts";
-import { previewLabel } from "../platform/index.ts";
+import { generatedLabel, previewLabel } from "../platform/index.ts";
 import { imagesOf } from "../security/index.ts";
 import { exampleStack, type Pool, stackPattern } from "./pool.ts";
 import { preemptibleClass } from "../catalog/index.ts";
@@ -101,6 +101,23 @@ const fixedPolicies: Readonly<Record<string, Policy>> = {
     operations: ["CREATE"],
     isForAll: true,
     rules: [["!has(object.spec.volumeName) && !has(object.spec.selector)", "cannot select an existing volume"]],
+  },
+  // The controller that binds a claim sets the same field.
+  "pending-volumes": {
+    resources: ["persistentvolumeclaims"],
+    operations: ["UPDATE"],
+    rules: [["has(object.spec.volumeName) == has(oldObject.spec.volumeName)", "cannot select an existing volume"]],
+  },
+  // Commands find a stack's workloads and generated Secrets by these labels, in all namespaces.
+  labels: {
+    resources: ["*"],
+    isForAll: true,
+    rules: [
+      [
+        `${literal(["quorum.dev/stack", generatedLabel])}.all(l, object.metadata.?labels[?l].orValue('${exampleStack}').matches('^${stackPattern}$'))`,
+        "cannot label an object as that of a lasting stack",
+      ],
+    ],
   },
   // Any other subject would not be recognized as a preview.
   bindings: {

@@ -48,6 +48,7 @@ const forbidden = (namespace: string, productionImage: string): (readonly [strin
   [pod(productionImage), "only run its own builds"],
   ["get secrets -n apps", "cannot list"],
   ["get configmaps -n quorum-system", "cannot list"],
+  ["label deployment web --dry-run=server --overwrite quorum.dev/stack=prod", "that of a lasting stack"],
   ["get nodes", "cannot list"],
   ["get --raw /api/v1/namespaces/monitoring/pods/prometheus-0/log", "cannot get"],
   ["get --raw /api/v1/namespaces/monitoring/services/victoria-logs:9428/proxy/", "cannot get"],
@@ -100,6 +101,7 @@ export function previews({ shop }: { readonly shop: SmallShop }): void {
     await ci.release("proposed");
     const output = await inCi(`chmod 600 .quorum/secrets.preview.yaml\n${fromManual("quorum up")}`);
     expect(output).toContain(`https://${hostname}`);
+    expect(output).toContain("stored in the cluster");
     expect(output).not.toMatch(/forbidden/i);
     expect(await shop.curl(`https://${hostname}`)).toBe("proposed");
     expect(await shop.curl(`--retry 5 https://${hostname}/orders`)).toContain("0 ordered");
