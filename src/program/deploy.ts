@@ -39,7 +39,6 @@ import { reportProgram } from "./arguments/report.ts";
 import { awaitDependencies, declareRecord, mergeConfig } from "./arguments/program-config.ts";
 import { createProvider } from "./cluster/cluster-provider.ts";
 import { kubeconfigKey } from "../config/program-record.ts";
-import { registerTenant } from "./tenant.ts";
 
 /** These read the cluster, and can stop the program before any object changes. */
 const preflightChecks = [
@@ -115,7 +114,6 @@ async function declareStack(options: DeployOptions, supervisor: Supervisor | und
 
 async function createObjects(context: StackContext): Promise<Platform> {
   const base = createPlatform(context);
-  registerTenant(context, base);
   createClusterRegistry(context, base);
   const traffic = createTraffic(context, await createMesh(context, base));
   const platform = createManifestObjects(context, traffic.platform);

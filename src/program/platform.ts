@@ -1,14 +1,16 @@
 import * as pulumi from "@pulumi/pulumi";
 import {
   backedUpSecrets,
-  installsPolicyEnforcer,
   generatorOf,
+  harborChart,
+  installsPolicyEnforcer,
+  offerOf,
   planGeneratedSecrets,
   planOffer,
   policyEnforcer,
   scratchClassOf,
   secretCopies,
-  harborChart,
+  usedParts,
 } from "../plan/platform/index.ts";
 import { stackBackups, workloadEntries } from "../plan/workloads/index.ts";
 import { limitsCriticalPods } from "../plan/cluster/index.ts";
@@ -46,6 +48,7 @@ import { toolPath } from "../local/tools.ts";
 import type { StackContext } from "./context.ts";
 import { savedChart } from "./saved-charts.ts";
 import { hasLowPriority } from "./low-priority.ts";
+import { Tenant } from "../../components/platform/tenant.ts";
 
 /** The foundation of applications and monitoring. */
 export interface Platform {
@@ -114,8 +117,10 @@ export function createPlatform(context: StackContext): Platform {
   if (enforced) new PolicyEnforcer("policy-enforcer", { image: images.thirdParty(policyEnforcer) }, { provider });
   const nameOf = (namespaceRole: NamespaceRole) =>
     config.prepared === true ? pulumi.output(config.namespaces[namespaceRole]) : policies.nameOf(namespaceRole);
-  if (offered !== undefined)
-    for (const place of routed) grantRoutes(`routes-${place}`, nameOf(place), offered.namespace, { provider });
+  const tenant =
+    offerOf(config) && new Tenant("tenant", { namespace: nameOf("apps"), uses: usedParts(config) }, { provider });
+  if (tenant !== undefined && offered !== undefined)
+    for (const place of routed) grantRoutes(`routes-${place}`, nameOf(place), offered.namespace, { parent: tenant });
   const generated = new Map<NamespaceRole, pulumi.Output<string>>();
   const jobOf = (namespaceRole: NamespaceRole) => {
     // The stacks of such a template have no second namespace.

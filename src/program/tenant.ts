@@ -1,24 +1,11 @@
-import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { isProduction } from "../../policy/check-policy.ts";
 import { preemptibleClass } from "../plan/catalog/index.ts";
 import { kubernetesTypes, merge } from "../plan/objects/index.ts";
-import { offerOf, tenantLabel, tenantRecord, usedParts } from "../plan/platform/index.ts";
+import { offerOf } from "../plan/platform/index.ts";
 import type { StackContext } from "./context.ts";
 import { later } from "./patches.ts";
-import type { Platform } from "./platform.ts";
 import { planResources, type ResourceSettings, serviceResources } from "../plan/services/index.ts";
-
-/** Tells the cluster's owner that this stack is its tenant, and on what it relies. */
-export function registerTenant({ config, provider }: StackContext, { nameOf }: Platform): void {
-  if (offerOf(config) === undefined) return;
-  const metadata = { name: tenantRecord, namespace: nameOf("apps"), labels: { [tenantLabel]: "true" } };
-  new k8s.core.v1.ConfigMap(
-    "tenant",
-    { metadata, data: { format: "1", uses: usedParts(config).join(" ") } },
-    { provider },
-  );
-}
 
 const yields = ({ stack, config }: Pick<StackContext, "stack" | "config">): boolean =>
   offerOf(config) !== undefined && (!isProduction(stack) || config.ephemeral === true);

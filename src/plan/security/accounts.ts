@@ -1,6 +1,7 @@
 import type { ChartObject } from "../objects/index.ts";
 import { clusterRules, namespaceRules, type Rule } from "./access-roles.ts";
 import type { Role } from "./roles.ts";
+import { acmeHold } from "../ingress/index.ts";
 
 /** Someone who has a role in a stack. */
 export interface Account {
@@ -61,7 +62,7 @@ function tenantRules(role: Role, namespace: string): Rule[] {
   const hold = {
     apiGroups: ["admissionregistration.k8s.io"],
     resources: ["validatingadmissionpolicies", "validatingadmissionpolicybindings"],
-    resourceNames: [`quorum-acme-hold.${namespace}`],
+    resourceNames: [`${acmeHold}.${namespace}`],
     verbs: ["get", "delete"],
   };
   return [

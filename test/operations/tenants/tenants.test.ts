@@ -58,7 +58,7 @@ test("the owner keeps what a tenant uses, until that is removed", async () => {
   const renamed = { "Pulumi.live.yaml": { ...live, ingress: { controller: "traefik", className: "edge" } } };
   expect(await run("up --stack live", renamed, 1)).toContain(`${named}: ingress.className`);
   expect(writes).toEqual([]);
-  await run("down --stack staging --yes");
+  expect(await run("down --stack staging")).not.toContain("your own resource");
   await run("up --stack live", renamed);
   expect(await run("up --stack staging", {}, 1)).toContain("npx quorum inspect --stack staging");
   await run("down --stack live --yes");

@@ -120,7 +120,7 @@ describe("on the new server", () => {
   whileVisited(replacement);
 
   test("the others are removed, and production keeps its rows", async () => {
-    await shop.shown("npx quorum down --stack staging --yes");
+    expect(await shop.shown("npx quorum down --stack staging --yes")).not.toContain("your own resource");
     await blog.shown("npx quorum down --stack prod --yes");
     for (const name of ["staging", "blog"])
       await expect(shop.curl(`-k https://${name}.example.com`)).rejects.toThrow("404");
