@@ -33,6 +33,6 @@ async function deployedAdvice(run: Run): Promise<readonly string[] | undefined> 
 
 export function countKnownAdvice({ advice, options, log }: Run): void {
   const number = advice?.omitted.size ?? 0;
-  const flags = stackFlags(options) + (options.configFile === undefined ? "" : ` --config-file ${options.configFile}`);
+  const flags = stackFlags(options);
   if (number > 0) log(`${count(number, "unchanged warning")}, listed by: npx quorum preview ${flags}`);
 }

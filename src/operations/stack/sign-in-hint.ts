@@ -2,11 +2,14 @@
 export function stackFlags({
   stack,
   context,
+  configFile,
 }: {
+  readonly configFile?: string | undefined;
   readonly stack: string;
   readonly context?: string | undefined;
 }): string {
-  return `--stack ${stack}${context === undefined ? "" : ` --context ${context}`}`;
+  const file = configFile === undefined ? "" : ` --config-file ${configFile}`;
+  return `--stack ${stack}${context === undefined ? "" : ` --context ${context}`}${file}`;
 }
 
 /** How to sign in to one of the stack's components; undefined if it needs no sign-in. */

@@ -72,7 +72,7 @@ const triedNodes = 3;
 
 /**
  * Reads the cluster properties that a stack's plan depends on. The stack's own objects do not count: otherwise the next plan would omit
- * them.
+ * them. Neither do those that are prepared for previews.
  */
 export async function readCluster(
   read: ReadApiPath,
@@ -85,7 +85,9 @@ export async function readCluster(
   const isOwn = ({ labels = {} }: Pick<Metadata, "labels"> = {}) =>
     labels[stackLabel] === stack && (owner === undefined || (labels[ownerLabel] ?? owner) === owner);
   const items = async <Item>(path: string): Promise<Item[]> =>
-    (await readItems<Item & { readonly metadata?: Metadata }>(read, path)).filter(({ metadata }) => !isOwn(metadata));
+    (await readItems<Item & { readonly metadata?: Metadata }>(read, path)).filter(
+      ({ metadata }) => !isOwn(metadata) && metadata?.labels?.[previewLabel] === undefined,
+    );
   const apiGroups = once(async () => (await read<{ groups: ApiGroup[] }>("/apis"))?.groups ?? []);
   const lists = {
     version: once(async () => (await read<{ gitVersion: string }>("/version"))?.gitVersion ?? ""),
