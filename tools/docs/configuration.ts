@@ -72,7 +72,9 @@ function readPages(sections: Readonly<Record<string, JsonSchema>>): Page[] {
 function partsOf(mappings: readonly Mapping[], parent: string, depth: number): Part[] {
   return mappings.flatMap((mapping, index) => {
     const path = parent + mapping.suffix;
-    const subject = depth === 0 ? "Keys" : `\`${path.replace(/^quorum:\w+(\.NAME)?\./, "")}\``;
+    // A section that can also be a plain value shares its page with others.
+    const isPlain = mapping.suffix === "" && mapping.hasOtherForms === true;
+    const subject = depth === 0 && !isPlain ? "Keys" : `\`${path.replace(/^quorum:\w+(\.NAME)?\./, "")}\``;
     const heading = mapping.variant === undefined ? subject : `${subject} with \`${mapping.variant}\``;
     const later = mappings.slice(index + 1).flatMap(({ keys }) => keys);
     const below = mapping.keys.flatMap((key) => {
