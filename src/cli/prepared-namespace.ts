@@ -7,6 +7,7 @@ import { printLine } from "../system/output.ts";
 import { optionTable } from "./options/option-table.ts";
 import { readOptions } from "./options/options.ts";
 import { readUncheckedFiles } from "./running/unchecked-files.ts";
+import { previewStackPattern } from "../plan/enums/index.ts";
 
 const deploying = ["up", "dev", "start"];
 /** The commands that need a deployed stack. All others work on the template, or without a cluster. */
@@ -28,8 +29,10 @@ export async function inPreparedNamespace(
       names.map((name) => `--${name}=${String(values[name])}`),
     );
   });
-  const files = options && readUncheckedFiles(options);
-  if (options === undefined || files === undefined || poolSize(files.values) === undefined) return run();
+  // `guardEphemeral` refuses any other name for such a template.
+  if (options === undefined || !new RegExp(`^${previewStackPattern}$`).test(options.stack)) return run();
+  const files = readUncheckedFiles(options);
+  if (files === undefined || poolSize(files.values) === undefined) return run();
   const { findNamespace } = await import("../operations/previews/find-namespace.ts");
   const lacking = deploying.includes(command) ? "reserve" : command === "preview" ? "choose" : undefined;
   const namespace = await findNamespace(options, lacking);

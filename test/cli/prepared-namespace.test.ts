@@ -87,7 +87,7 @@ test("the account only reads facts outside its namespaces, and its revocation re
 test.each([
   ["up pr-1", {}, "no namespace is prepared for stack pr-1"],
   ["status pr-1", {}, "stack pr-1 is not deployed"],
-  ["up shop", {}, "must start with pr- or mr- and a number"],
+  ["up shop", {}, "--stack pr-NUMBER --config-file Pulumi.preview.yaml"],
   ["down --stack preview", {}, "--stack pr-NUMBER --config-file Pulumi.preview.yaml"],
   ["up pr-1", { services: { web: { ...web, podSecurity: "baseline" } } }, "quorum:services.web.podSecurity is set"],
   [create, { ephemeral: true, namespaces: {} }, "set it to { namespaces: 3 }"],

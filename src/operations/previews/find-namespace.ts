@@ -1,7 +1,7 @@
 import { usePreparedNamespace } from "../../config/prepared-namespace.ts";
 import { Stack } from "../../engine/stack-file/load-stack.ts";
 import { secretsName } from "../../engine/stack-file/read-stack.ts";
-import { poolName, stackPattern } from "../../plan/previews/index.ts";
+import { poolName } from "../../plan/previews/index.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
 import type { StackArguments } from "../stack/run.ts";
 import { chooseNamespace, listReservations, reserveNamespace } from "./reservations.ts";
@@ -22,10 +22,6 @@ export async function findNamespace(
   { stack: name, configFile, context }: StackArguments,
   lacking: "reserve" | "choose" | undefined,
 ): Promise<string | undefined> {
-  if (!new RegExp(`^${stackPattern}$`).test(name))
-    throw new Error(
-      `--stack is ${name}, but a stack in a prepared namespace must start with pr- or mr- and a number; use a name such as pr-12`,
-    );
   const stack = new Stack({ stack: name, configFile, context, allowsTags: true });
   const pool = { name: poolOf(stack), template: templateOf(stack) };
   using _pool = usePool(stack);

@@ -3,3 +3,4 @@ export * from "./schema-defaults.ts";
 export * from "./delivery-tools.ts";
 export * from "./rule-names.ts";
 export * from "./state-account.ts";
+export * from "./preview-stacks.ts";

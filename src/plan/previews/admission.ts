@@ -3,8 +3,9 @@ import { supportedAnnotations } from "../ingress/index.ts";
 import type { ChartObject } from "../objects/index.ts";
 import { generatedLabel, previewLabel } from "../platform/index.ts";
 import { imagesOf } from "../security/index.ts";
-import { exampleStack, type Pool, stackPattern } from "./pool.ts";
+import { exampleStack, type Pool } from "./pool.ts";
 import { preemptibleClass } from "../catalog/index.ts";
+import { previewStackPattern } from "../enums/index.ts";
 
 interface Policy {
   readonly resources: readonly string[];
@@ -29,7 +30,7 @@ function ingressPolicy({ hostnames }: Pool): Policy {
     name
       .replace(/^www\./, "")
       .replaceAll(/[.*]/g, "[$&]")
-      .replaceAll(exampleStack, stackPattern),
+      .replaceAll(exampleStack, previewStackPattern),
   );
   const isOwn = (host: string): string =>
     `${literal(patterns.map((pattern) => `^(www[.])?${pattern}$`))}.exists(p, ${host}.matches(p))`;
@@ -114,7 +115,7 @@ const fixedPolicies: Readonly<Record<string, Policy>> = {
     isForAll: true,
     rules: [
       [
-        `${literal(["quorum.dev/stack", generatedLabel])}.all(l, object.metadata.?labels[?l].orValue('${exampleStack}').matches('^${stackPattern}$'))`,
+        `${literal(["quorum.dev/stack", generatedLabel])}.all(l, object.metadata.?labels[?l].orValue('${exampleStack}').matches('^${previewStackPattern}$'))`,
         "cannot label an object as that of a lasting stack",
       ],
     ],

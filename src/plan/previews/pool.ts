@@ -21,9 +21,6 @@ export const poolName = (template: string, owner: string): string =>
 export const namespacesOf = ({ name, size }: Pick<Pool, "name" | "size">): string[] =>
   Array.from({ length: size }, (_, index) => `${name}-${index + 1}`);
 
-/** The names of the stacks. If any name were allowed, `${stack}.example.com` would include shop.example.com. */
-export const stackPattern = "[pm]r-[0-9][a-z0-9-]*";
-
 /** The stack for which a template is rendered, to see what its stacks need. */
 export const exampleStack = "pr-0";
 
