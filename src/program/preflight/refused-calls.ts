@@ -7,7 +7,8 @@ import { knownCluster } from "../known-value.ts";
 
 /** Reports policies of other namespaces that deny the stack's connections. Only a warning: their owner may be about to change them. */
 export async function warnAboutDeniedCalls({ config, access, connections }: StackContext): Promise<void> {
-  const calls = remoteCalls(connections);
+  // The owner admits the Prometheus of each tenant, whose account for CI cannot read that policy.
+  const calls = remoteCalls(connections).filter(({ why }) => !why.endsWith(".fromOwner"));
   if (config.offline || calls.length === 0) return;
   const cluster = await knownCluster(access);
   if (cluster === undefined) return;
