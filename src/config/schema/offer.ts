@@ -43,6 +43,13 @@ export const offerSchema = mapping({
     .optional()
     .describe("Its Traefik."),
   monitoring: offeredMonitoring.optional().describe("Its metrics, logs and dashboards."),
+  storage: mapping({
+    scratchClassName: text("the name of a StorageClass", "local-path-scratch", dnsName, 253)
+      .optional()
+      .describe("The class for restore drills, if the default one retains volumes."),
+  })
+    .optional()
+    .describe("Its local volumes."),
   registry: mapping({ namespace: namespace("registry") })
     .optional()
     .describe("Its registry for built images."),

@@ -41,7 +41,6 @@ export {
   type DrillSettings,
   repositoryPort,
   scratchClassName,
-  scratchClassOf,
   prepareContainer,
   serverContainer,
   volumeBackupName,

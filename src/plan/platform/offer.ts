@@ -5,6 +5,7 @@ import { valueAt } from "../util/index.ts";
 import type { Present, SharedMonitoring } from "../catalog/index.ts";
 import { type HostPortSettings, ingressOffer } from "../ingress/index.ts";
 import { type ManifestSources, objectsOf } from "../calls/index.ts";
+import { scratchClassName } from "./volume-backup.ts";
 
 /** What the stack that owns a cluster runs for its tenants. */
 export type Offer = ValueOf<typeof offerSchema>;
@@ -46,7 +47,22 @@ export const priorityPlatform = (config: TenantInputs): "owned" | "shared" =>
 export const stackTitle = ({ stack, owner }: Pick<Offer, "stack" | "owner">): string =>
   `stack ${stack}${owner === undefined ? "" : ` of ${owner}`}`;
 
-interface OfferInputs extends Slice<StackKeys, "namespaces.*" | "ingress" | "images.registry"> {
+interface StorageInputs extends OwnerInputs, TenantInputs {
+  readonly storage: { readonly provisioner: string; readonly retain: boolean };
+  readonly backup?: object | undefined;
+}
+
+/**
+ * The StorageClass that a stack creates for its drills and those of its tenants, or that its owner has created. With one that retains
+ * volumes, each drill would leave one behind.
+ */
+export function scratchClassOf(config: StorageInputs): string | undefined {
+  const { storage, backup } = config;
+  if (storage.provisioner !== "local-path") return offerOf(config)?.storage?.scratchClassName;
+  return storage.retain && (backup !== undefined || offersPlatform(config)) ? scratchClassName : undefined;
+}
+
+interface OfferInputs extends StorageInputs, Slice<StackKeys, "namespaces.*" | "ingress" | "images.registry"> {
   readonly owner: string | undefined;
   readonly additions?: ManifestSources | undefined;
   readonly monitoring?: (SharedMonitoring & { readonly prometheus: Present }) | undefined;
@@ -54,7 +70,7 @@ interface OfferInputs extends Slice<StackKeys, "namespaces.*" | "ingress" | "ima
 }
 
 /** The offer of a stack; undefined if it can have no tenants. */
-export function planOffer(config: OfferInputs & OwnerInputs & HostPortSettings, stack: string): Offer | undefined {
+export function planOffer(config: OfferInputs & HostPortSettings, stack: string): Offer | undefined {
   if (!offersPlatform(config)) return undefined;
   const { owner, ingress, namespaces, images } = config;
   return {
@@ -63,12 +79,13 @@ export function planOffer(config: OfferInputs & OwnerInputs & HostPortSettings, 
     ...(config.monitoring?.forTenants && { monitoring: config.monitoring.forTenants }),
     ...(ingress.controller === "traefik" &&
       ingress.servesTenants === true && { ingress: ingressOffer(config, namespaces.ingress) }),
+    ...(config.storage.provisioner === "local-path" && { storage: { scratchClassName: scratchClassOf(config) } }),
     ...(usesClusterRegistry(images) && { registry: { namespace: namespaces.registry } }),
   };
 }
 
 /** The keys of the offer on which a tenant relies. */
-export function usedParts(config: OfferInputs & TenantInputs): string[] {
+export function usedParts(config: OfferInputs): string[] {
   const offer = offerOf(config);
   const routes = Object.values(config.services).flatMap(({ ingress }) => ingress ?? []);
   const hasManifestRoutes = Object.values(config.additions ?? {})
@@ -80,6 +97,8 @@ export function usedParts(config: OfferInputs & TenantInputs): string[] {
     ingress: isServed,
     "ingress.className": isServed,
     "ingress.issuer": routes.some((route) => valueAt(route, ["tls", "issuer"]) === offer?.ingress?.issuer),
+    storage: true,
+    "storage.scratchClassName": config.backup !== undefined,
     registry: usesClusterRegistry(config.images),
     monitoring: isMonitored,
     "monitoring.metrics": isMonitored,

@@ -83,17 +83,6 @@ export const dataVolumesAnnotation = "quorum.dev/data-volumes";
 /** Name of local-path's StorageClass for the volumes of drills. */
 export const scratchClassName = "local-path-scratch";
 
-/** The StorageClass that a stack creates for drills: with one that retains volumes, each drill would leave one behind. */
-export function scratchClassOf({
-  storage,
-  backup,
-}: {
-  readonly storage: { readonly provisioner: string; readonly retain: boolean };
-  readonly backup?: object | undefined;
-}): string | undefined {
-  return backup !== undefined && storage.provisioner === "local-path" && storage.retain ? scratchClassName : undefined;
-}
-
 export const volumeBackupTimes = {
   /** How late a run can start: after an outage of the control plane a late backup is better than none. */
   startingDeadlineSeconds: 3600,

@@ -2,12 +2,15 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { valueAt } from "../../../src/plan/util/index.ts";
+import { valueAt, withoutKeys } from "../../../src/plan/util/index.ts";
 import { installedRoot } from "../../support/commands/modules.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { installedCopy, projectText } from "../../support/installed-copy.ts";
 import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
 import { staging, tenantRecord } from "../../support/tenant-files.ts";
+import { parseConfig } from "../../../src/config/parse.ts";
+import { clusterRecordSchema } from "../../../src/config/schema/cluster-record.ts";
+import { scratchClassOf } from "../../../src/plan/platform/index.ts";
 
 const quorum = installedCopy();
 const image = `registry.example.com/web@sha256:${"1".repeat(64)}`;
@@ -165,4 +168,15 @@ test.each([
     "Pulumi.live.yaml": { ...live, ...changed },
   });
   expect([code, text]).toEqual([1, expect.stringContaining(message)]);
+});
+
+test("a tenant's drills have a class that deletes their volumes, although its owner has no backups", async () => {
+  const { cluster } = await deployedOwner();
+  const config = parseConfig(withoutKeys(tenant, "extends", "ingress"), {
+    cluster: clusterRecordSchema.parse(parse(tenantRecord(cluster))),
+  });
+  expect(cluster.objects.find(({ metadata }) => metadata.name === scratchClassOf(config))).toMatchObject({
+    kind: "StorageClass",
+    reclaimPolicy: "Delete",
+  });
 });

@@ -112,6 +112,8 @@ test("the server is lost, and the guide brings back every stack with its rows", 
   await blog.shown(`npx quorum inspect --stack prod\n${up}`);
   await expectOrders("shop", 50);
   await expectOrders("staging", 7);
+  await shop.shown("npx quorum backup drill db/data --stack staging");
+  expect(await shop.kubectl("get pv")).not.toMatch(/Retain .*drill/);
   expect(await shop.typed("npx quorum exec web --stack staging -- printenv PAYMENT_KEY")).toBe("key-of-staging\n");
   expect(await blog.curl("https://blog.example.com")).toBe("blog");
 }, 2_400_000);
