@@ -5,8 +5,9 @@ import type { Kubectl } from "./kubectl.ts";
 import { specOf, statusOf } from "./live-fields.ts";
 import { getPermitted } from "./read-objects.ts";
 
-/** The pods for which this command has made room. If that has not helped, doing it again would not either. */
-const handled = new Set<string>();
+/** How often this command has made room for each pod. A rollout may take that room, but so may the pods that have just ended. */
+const attempts = new Map<string, number>();
+const maxAttempts = 3;
 
 /**
  * Ends pods of staging and previews for the jobs among these pods that lack room. The class of an owner's jobs preempts nothing, so its
@@ -17,12 +18,11 @@ const handled = new Set<string>();
 export async function preemptForJobs(kubectl: Kubectl, pods: readonly KubeObject[]): Promise<string[]> {
   const waiting = pods.find(
     (pod) =>
-      !handled.has(pod.metadata.name) &&
+      (attempts.get(pod.metadata.name) ?? 0) < maxAttempts &&
       specOf(pod)["priorityClassName"] === priorityClassName("batch") &&
       statusOf(pod).conditions?.some(({ message = "" }) => /Insufficient (cpu|memory)/.test(message)) === true,
   );
   if (waiting === undefined) return [];
-  handled.add(waiting.metadata.name);
   const [nodes = [], all = []] = await Promise.all([
     getPermitted(kubectl, ["nodes"]),
     getPermitted(kubectl, ["pods", "-A"]),
@@ -32,5 +32,6 @@ export async function preemptForJobs(kubectl: Kubectl, pods: readonly KubeObject
     await kubectl.call(["delete", "pod", name, "-n", namespace, "--ignore-not-found", "--wait=false"]);
     return [`pod ${namespace}/${name} is preempted, as ${waiting.metadata.name} needs its room`];
   });
+  if (ended.length > 0) attempts.set(waiting.metadata.name, (attempts.get(waiting.metadata.name) ?? 0) + 1);
   return (await Promise.all(ended)).flat();
 }
