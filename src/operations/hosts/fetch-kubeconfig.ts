@@ -70,7 +70,8 @@ export async function fetchStateCredential(stack: Stack, revokes: boolean): Prom
   return output.trimEnd();
 }
 
-type HostScript = readonly [address: HostAddress, script: string];
+/** Making an address reads the key, and a missing one counts as a failed login. */
+type HostScript = readonly [address: () => HostAddress, script: string];
 
 /** A script for each control-plane host, from the first host on. */
 function onOwnHosts(stack: Stack, scriptOf: (context: StepContext, host: PlannedHost) => string): HostScript[] {
@@ -79,7 +80,7 @@ function onOwnHosts(stack: Stack, scriptOf: (context: StepContext, host: Planned
   const plan = planControlPlane(settings);
   const context = { settings, plan, stack: { name: stack.name, owner } };
   const others = plan.hosts.filter(({ name, role }) => role === "control-plane" && name !== plan.first.name);
-  return [plan.first, ...others].map((host) => [addressOf(settings, host.name), scriptOf(context, host)]);
+  return [plan.first, ...others].map((host) => [() => addressOf(settings, host.name), scriptOf(context, host)]);
 }
 
 function tenantLogins(stack: Stack, user: string, knownAuthority: string | undefined): HostScript[] {
@@ -87,7 +88,7 @@ function tenantLogins(stack: Stack, user: string, knownAuthority: string | undef
   if (controlPlane.mode !== "existing" || controlPlane.login === undefined) return [];
   const { context, login } = controlPlane;
   return Object.values(login.hosts).map((host) => [
-    { ...addressAt(login, host.sshAddress ?? host.address), hostKey: host.hostKey },
+    () => ({ ...addressAt(login, host.sshAddress ?? host.address), hostKey: host.hostKey }),
     tenantLoginScript(context, host, user, knownAuthority),
   ]);
 }
@@ -98,7 +99,7 @@ async function askHosts(scripts: readonly HostScript[]): Promise<Answer> {
   using ssh = new Ssh(workspace);
   for (const [address, script] of scripts) {
     try {
-      const { code, stdout, stderr } = await runOn(ssh, address, script);
+      const { code, stdout, stderr } = await runOn(ssh, address(), script);
       if (code === 0 && stdout.includes("clusters")) return { output: stdout, failures };
       if (code !== 0) failures.push(...lastLines(stderr, 1));
     } catch (error) {
