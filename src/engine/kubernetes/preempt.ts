@@ -1,11 +1,11 @@
 import { podsToPreempt } from "../../plan/capacity/index.ts";
 import { priorityClassName } from "../../plan/catalog/index.ts";
 import type { KubeObject } from "../runtime/objects.ts";
-import type { Kubectl } from "./kubectl.ts";
+import { isFailedRequest, type Kubectl } from "./kubectl.ts";
 import { specOf, statusOf } from "./live-fields.ts";
 import { getPermitted } from "./read-objects.ts";
 
-/** How often this command has made room for each pod. A rollout may take that room, but so may the pods that have just ended. */
+/** How often this command has made room for each pod. A rollout may take it again, or the pod may not fit for other reasons. */
 const attempts = new Map<string, number>();
 const maxAttempts = 3;
 
@@ -27,11 +27,23 @@ export async function preemptForJobs(kubectl: Kubectl, pods: readonly KubeObject
     getPermitted(kubectl, ["nodes"]),
     getPermitted(kubectl, ["pods", "-A"]),
   ]);
-  const ended = podsToPreempt(waiting, nodes, all).map(async ({ metadata: { name, namespace = "" } }) => {
-    if (await kubectl.denies({ verb: "delete", resource: "pods", namespace })) return [];
-    await kubectl.call(["delete", "pod", name, "-n", namespace, "--ignore-not-found", "--wait=false"]);
-    return [`pod ${namespace}/${name} is preempted, as ${waiting.metadata.name} needs its room`];
-  });
-  if (ended.length > 0) attempts.set(waiting.metadata.name, (attempts.get(waiting.metadata.name) ?? 0) + 1);
-  return (await Promise.all(ended)).flat();
+  const victims = podsToPreempt(waiting, nodes, all);
+  const { name: job, namespace: own = "" } = waiting.metadata;
+  if (victims.length === 0) return [];
+  attempts.set(job, (attempts.get(job) ?? 0) + 1);
+  const lines: string[] = [];
+  try {
+    // The scheduler keeps the room on a nominated node free. The victims' replacements would otherwise take it at once.
+    const patch = JSON.stringify({ status: { nominatedNodeName: specOf(victims[0])["nodeName"] } });
+    await kubectl.call(["patch", "pod", job, "-n", own, "--subresource", "status", "--type", "merge", "-p", patch]);
+    for (const { metadata } of victims) {
+      const { name, namespace = "" } = metadata;
+      await kubectl.call(["delete", "pod", name, "-n", namespace, "--ignore-not-found", "--wait=false"]);
+      lines.push(`pod ${namespace}/${name} is preempted, as ${job} needs its room`);
+    }
+  } catch (error) {
+    // The job may have got a node meanwhile. If not, its diagnosis says what it lacks.
+    if (!isFailedRequest(error)) throw error;
+  }
+  return lines;
 }
