@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { parseJson } from "../util/index.ts";
+import { isMapping, parseJson } from "../util/index.ts";
 import type { ClusterRecord } from "./record.ts";
 
 /** A recorded value that no longer matches the cluster. */
@@ -20,9 +20,19 @@ export function differencesOf(recorded: ClusterRecord, live: ClusterRecord): Rec
     const [old, current] = [before?.[key], now?.[key]];
     if (key === "format" || key === "id") return [];
     if (key === "boundClaims" || key === "apiVersions") return lostItems(key, recorded, live);
+    if (key === "offer") return innerDifferences(key, old, current);
     const isSame = sizes.includes(key) ? Number(current ?? 0) <= Number(old ?? 0) : same(old, current);
     return isSame ? [] : [{ key, recorded: shown(old), live: shown(current) }];
   });
+}
+
+/** For a value that is too long to be shown whole. */
+function innerDifferences(key: string, old: unknown, current: unknown): RecordDifference[] {
+  if (isMapping(old) && isMapping(current))
+    return Object.keys({ ...old, ...current }).flatMap((name) =>
+      innerDifferences(`${key}.${name}`, old[name], current[name]),
+    );
+  return same(old, current) ? [] : [{ key, recorded: shown(old), live: shown(current) }];
 }
 
 /** Further ones do not matter: every new volume of the stack, and every add-on of the cluster, would be a difference. */

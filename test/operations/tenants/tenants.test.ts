@@ -64,6 +64,7 @@ test("the owner keeps what a tenant uses, until that is removed", async () => {
   expect(await run("down --stack staging")).not.toContain("your own resource");
   await run("up --stack live", renamed);
   expect(await run("up --stack staging", {}, 1)).toContain("npx quorum inspect --stack staging");
+  expect(await run("inspect --stack staging")).toContain("offer.ingress.className: traefik → edge");
   await run("down --stack live --yes");
   expect(await run("up --stack staging", {}, 1)).toContain("run npx quorum up for stack live of shop-1");
 });
