@@ -1,9 +1,10 @@
-import { type OfferedMonitoring, serves, type SharedMonitoring, sharedPages } from "../plan/catalog/index.ts";
+import { type OfferedMonitoring, serves, type SharedMonitoring } from "../plan/catalog/index.ts";
 import { offerOf, offersPlatform } from "../plan/platform/index.ts";
 import { accessPoints } from "../plan/urls/index.ts";
 import { isMapping, mapOf } from "../plan/util/index.ts";
 import type { Config } from "./parse.ts";
 import type { DetectedCluster } from "../plan/monitoring/scrape/index.ts";
+import { sharedPages } from "../plan/enums/index.ts";
 
 /** Enough for the default retention of 13,000 series. */
 const tenantStorageGiB = 2;

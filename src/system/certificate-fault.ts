@@ -1,7 +1,7 @@
 import type { X509Certificate } from "node:crypto";
 import { list } from "../plan/util/index.ts";
 
-/** Why a client would reject a certificate now, whoever has signed it. The text continues "the certificate". */
+/** Why a client would reject a certificate now, whatever its issuer. The text continues "the certificate". */
 export function certificateFault(certificate: X509Certificate, hostnames: readonly string[]): string | undefined {
   const missing = hostnames.filter(
     (name) => certificate.checkHost(name.replace(/^\*/, "any-name"), { subject: "never" }) === undefined,

@@ -1,5 +1,5 @@
 import { choice, dnsName, flag, integer, label, list, mapping, text } from "./shapes.ts";
-import { sharedPages } from "../../plan/catalog/index.ts";
+import { sharedPages } from "../../plan/enums/index.ts";
 
 const namespace = (example: string) => label("a namespace", example).describe("Its namespace.");
 const hostAddresses = list(text("an address", "203.0.113.11", /^\S+$/), "addresses").optional();

@@ -18,7 +18,7 @@ import {
   poolObjects,
   registryProxyObjects,
 } from "../../plan/previews/index.ts";
-import { list, listOf, mapOf, present, valueAt } from "../../plan/util/index.ts";
+import { list, listOf, mapOf, mapValues, present, valueAt } from "../../plan/util/index.ts";
 import { programFile } from "../../program/project/entry-point.ts";
 import { openSession } from "../stack/open-engine.ts";
 import type { Run } from "../stack/run.ts";
@@ -131,7 +131,7 @@ async function deletingClass(kubectl: Kubectl, name: string, source: string | un
   );
   if (found === undefined) return [];
   // local-path reads this annotation.
-  const { defaultVolumeType } = (found as ChartObject).metadata.annotations ?? {};
+  const { defaultVolumeType } = mapValues(mapOf(found.metadata["annotations"]), String);
   return [{ ...found, metadata: { name, annotations: present({ defaultVolumeType }) }, reclaimPolicy: "Delete" }];
 }
 

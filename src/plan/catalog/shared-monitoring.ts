@@ -12,9 +12,6 @@ export interface SharedMonitoring {
   readonly forTenants?: OfferedMonitoring | undefined;
 }
 
-/** The UIs of an owner that also show its tenants. */
-export const sharedPages = ["dashboards", "grafana", "victoriaLogs"] as const;
-
 /** Label of a tenant's namespace whose Prometheus exchanges series with the owner's. */
 export const federatedLabel = "quorum.dev/federated";
 

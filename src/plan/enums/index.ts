@@ -4,3 +4,4 @@ export * from "./delivery-tools.ts";
 export * from "./rule-names.ts";
 export * from "./state-account.ts";
 export * from "./preview-stacks.ts";
+export * from "./shared-pages.ts";

@@ -5,7 +5,6 @@ import { planOutline } from "../../../src/operations/records/plan-outline.ts";
 import { stackRequests } from "../../../src/plan/capacity/index.ts";
 import { backupSilence } from "../../../src/plan/monitoring/rules/index.ts";
 import { shownRecords } from "../../../src/plan/monitoring/tenants/federation.ts";
-import type { ChartObject } from "../../../src/plan/objects/index.ts";
 import { usedParts } from "../../../src/plan/platform/index.ts";
 import { accessPoints } from "../../../src/plan/urls/index.ts";
 import { sum } from "../../../src/plan/util/index.ts";
@@ -15,7 +14,7 @@ import { findPrograms } from "../../../src/program/cluster/scrape-targets.ts";
 it("a tenant with PostgreSQL, Redis and a receiver requests at most 100 MiB beside its own pods", async () => {
   const { blog } = shopAndBlog({}, { services: { cache: { image: "redis:8" } } });
   const running = (await blog.render()).objects.filter(({ kind }) => !kind.endsWith("Job"));
-  const { workloads } = stackRequests(running as ChartObject[], blog.config.mesh);
+  const { workloads } = stackRequests(running, blog.config.mesh);
   const added = workloads.filter(({ name }) => !/^kube-system\/|\/(web|db|cache)$/.test(name));
   expect(added.map(({ name }) => name.replace(/.*\//, "")).sort()).toEqual([
     "alertmanager",
