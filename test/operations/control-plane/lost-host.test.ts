@@ -199,8 +199,11 @@ const replace = "control-plane replace a";
 const moved = { controlPlane: { hosts: { ...hosts, a: { address: "192.0.2.21" } } } };
 
 test("replace asks, keeps a service stopped until its data are restored, and continues from another clone", async () => {
-  const { run, world, events, find } = await withoutFirstHost();
+  const { run, world, events, find, cluster } = await withoutFirstHost();
+  const labels = { "quorum.dev/stack": "live", "quorum.dev/owner": "blog-1" };
+  cluster.put({ kind: "Namespace", metadata: { name: "blog", labels } });
   const { text } = await run(replace, 1, moved);
+  expect(text).toMatch(/blog\/blog-data +belongs to stack live of blog-1/);
   expect(text).toMatch(/apps\/cache-data +STARTS EMPTY[^]*backup of db\/data, 5 h old[^]*confirm it with --yes/);
   expect(events).toEqual([]);
 
