@@ -4,7 +4,7 @@ import { sharedPages } from "../../plan/enums/index.ts";
 const namespace = (example: string) => label("a namespace", example).describe("Its namespace.");
 const hostAddresses = list(text("an address", "203.0.113.11", /^\S+$/), "addresses").optional();
 
-export const offeredMonitoring = mapping({
+const offeredMonitoring = mapping({
   namespace: namespace("monitoring"),
   metrics: flag().optional().describe("Whether its Prometheus has the metrics of all pods and objects."),
   logs: mapping({ store: choice(["victoriaLogs", "loki"]).describe("The component that stores them.") })

@@ -1,8 +1,17 @@
-import type { offeredMonitoring } from "../../config/schema/offer.ts";
-import type { ValueOf } from "../../config/schema/slice.ts";
+import type { sharedPages } from "../enums/index.ts";
 
-/** The monitoring that a cluster's owner runs for its tenants. */
-export type OfferedMonitoring = ValueOf<typeof offeredMonitoring>;
+/** The monitoring that a cluster's owner runs for its tenants. The schema of the offer describes each key. */
+export interface OfferedMonitoring {
+  readonly namespace: string;
+  readonly metrics?: boolean | undefined;
+  readonly logs?: { readonly store: "victoriaLogs" | "loki" } | undefined;
+  readonly issuer?: string | undefined;
+  readonly pages: readonly {
+    readonly name: (typeof sharedPages)[number];
+    readonly url?: string | undefined;
+    readonly tls?: boolean | undefined;
+  }[];
+}
 
 /** How a stack's monitoring is shared with the other stacks of its cluster. */
 export interface SharedMonitoring {
