@@ -11,15 +11,24 @@ import {
 } from "../../src/plan/security/index.ts";
 import type { NamespaceRole } from "../../src/plan/calls/index.ts";
 import { rbacGroup } from "./rbac.ts";
+import { postgresGroup } from "../../src/plan/objects/index.ts";
 
 export interface AccessArgs {
   /** Namespaces by purpose. Plain keys: they decide which roles exist. */
   readonly namespaces: Readonly<Partial<Record<NamespaceRole, pulumi.Input<string>>>>;
   /** Groups by role. Plain: a role without groups has no binding. */
   readonly groups: AccessGroups;
+  /** Whether all roles can read the Clusters and Backups of CloudNativePG. @default false */
+  readonly hasPostgresClusters?: boolean | undefined;
   /** Stack whose name is part of the operators' ClusterRole; undefined: there is none. */
   readonly clusterRoleOf: string | undefined;
 }
+
+const readPostgres: Rule = {
+  apiGroups: [postgresGroup],
+  resources: ["backups", "clusters"],
+  verbs: ["get", "list", "watch"],
+};
 
 /** RBAC roles in a stack's namespaces for groups of the identity provider. */
 export class Access extends pulumi.ComponentResource {
@@ -27,7 +36,10 @@ export class Access extends pulumi.ComponentResource {
     super("quorum:platform:Access", name, {}, opts);
     for (const [namespaceRole, namespace] of Object.entries(args.namespaces)) {
       for (const role of accessRoles) {
-        const rules = namespaceRules(role, namespaceRole as NamespaceRole, args.clusterRoleOf !== undefined);
+        const rules = [
+          ...namespaceRules(role, namespaceRole as NamespaceRole, args.clusterRoleOf !== undefined),
+          ...(args.hasPostgresClusters === true ? [readPostgres] : []),
+        ];
         const metadata = { name: `quorum-${role}`, namespace };
         this.allow("Role", `${name}-${namespaceRole}-${role}`, metadata, rules, groupsOf(args.groups, role));
       }

@@ -15,6 +15,8 @@ export interface SecurityBaselineArgs {
   readonly stack: string;
   /** ID of the stack's repository, as in its objects' labels. @default none */
   readonly owner?: string | undefined;
+  /** Whether all roles can read the Clusters and Backups of CloudNativePG. @default false */
+  readonly hasPostgresClusters?: boolean | undefined;
   /** Namespaces to create, each with its purpose, which the other arguments refer to. */
   readonly namespaces: readonly PlannedNamespace[];
   /** Total resources of all pods in each namespace. */
@@ -71,6 +73,7 @@ export class SecurityBaseline extends pulumi.ComponentResource {
       {
         namespaces: Object.fromEntries(args.namespaces.map(({ place }) => [place, namespaces.nameOf(place)])),
         groups: args.access,
+        hasPostgresClusters: args.hasPostgresClusters,
         clusterRoleOf: admission && stack,
       },
       parent,

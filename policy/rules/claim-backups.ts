@@ -1,11 +1,10 @@
-import { groupOf, isBuiltIn } from "../../src/plan/objects/index.ts";
+import { isBuiltIn, isPostgresCluster } from "../../src/plan/objects/index.ts";
 import { list, listOf } from "../../src/plan/util/index.ts";
 import { customWorkloads } from "../../src/plan/workloads/index.ts";
 import { at, finding, objectsOf } from "../object-fields.ts";
 import type { Finding, PolicyInput, PolicyObject } from "../rule-types.ts";
 
 const waiver = "backup: false if its data can be lost";
-const postgresGroup = "postgresql.cnpg.io";
 
 /** Claims without a backup or an explicit `backup: false`, and backups whose failure notifies no one. */
 export function claimFindings(input: PolicyInput): Finding[] {
@@ -33,7 +32,7 @@ function addedFindings(input: PolicyInput, repository: string): Finding[] {
     if (!isAdded || entry === undefined || entry.backup === false) return [];
     const { key, backup } = entry;
     const report = (text: string) => [finding(object, "", text)];
-    if (object.kind === "Cluster" && groupOf(object.apiVersion) === postgresGroup)
+    if (isPostgresCluster(object))
       return isScheduled(object, input)
         ? []
         : report(`has data, but no ScheduledBackup; add one, or in ${key} set ${waiver}`);

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Jobs } from "../../components/jobs/jobs.ts";
 import { defaultsOf } from "../config/schema/editions.ts";
-import { job, namespaceRoleOf, type SecuredPods, service as serviceParty } from "../plan/calls/index.ts";
+import { job, namespaceRoleOf, remotePeerOf, type SecuredPods, service as serviceParty } from "../plan/calls/index.ts";
 import { searchesOf } from "../plan/connections/index.ts";
 import {
   authoritySecret,
@@ -11,7 +11,7 @@ import {
   priorityClassName,
   priorityClassOf,
 } from "../plan/catalog/index.ts";
-import { withImages } from "../plan/objects/index.ts";
+import { isPostgresCluster, withImages } from "../plan/objects/index.ts";
 import { scrapeAnnotations } from "../plan/monitoring/existing/index.ts";
 import { podHosts, portsOf, visitorPort } from "../plan/services/index.ts";
 import { calleesOf, jobsBefore, jobsBeforeJob, startOrder } from "../plan/jobs/index.ts";
@@ -49,7 +49,16 @@ export function createApplications(
   const workloads = createServices(context, platform, migrations);
   createIngress({ context, platform, workloads }, controller, migrations);
   const others = Object.entries(context.config.jobs).filter(([, { before }]) => before.length === 0);
-  createJobs("jobs", Object.fromEntries(others), { context, platform, workloads }, migrations);
+  const clusters = calledClusters(
+    others.map(([, item]) => item),
+    platform,
+  );
+  createJobs(
+    "jobs",
+    Object.fromEntries(others),
+    { context, platform: waitingFor(clusters, platform), workloads },
+    migrations,
+  );
   createBackups(context, platform, workloads);
   return workloads;
 }
@@ -145,7 +154,10 @@ function createServices(context: StackContext, platform: Platform, created: Map<
     const isShared = sharesAccount(name, context);
     const accountNamespace = isShared ? platform.nameOf(namespaceRoleOf(service)) : undefined;
     const opts = afterJobs(createdBefore(name), isShared);
-    const earlier = (service.after ?? []).flatMap((other) => workloads.get(other) ?? []);
+    const earlier = [
+      ...(service.after ?? []).flatMap((other) => workloads.get(other) ?? []),
+      ...calledClusters([service], platform),
+    ];
     workloads.set(
       name,
       createService(name, { ...service, accountNamespace }, context, waitingFor(earlier, platform), opts),
@@ -153,6 +165,12 @@ function createServices(context: StackContext, platform: Platform, created: Map<
   }
   return workloads;
 }
+
+/** Pods wait for the Clusters of CloudNativePG that they call: the operator creates their password, and a recovery can take hours. */
+const calledClusters = (callers: readonly Pick<Service, "calls">[], { servers }: Platform): pulumi.Resource[] =>
+  callers
+    .flatMap(({ calls }) => calls)
+    .flatMap((call) => (remotePeerOf(call) === undefined ? (servers?.(call, isPostgresCluster) ?? []) : []));
 
 /** A copy of the platform whose namespace outputs also wait for these resources. */
 function waitingFor(resources: readonly pulumi.Resource[], platform: Platform): Platform {

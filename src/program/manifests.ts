@@ -81,5 +81,9 @@ export function createManifestObjects({ config, provider, connections }: StackCo
   if (Object.keys(credentials).length > 0)
     for (const [name, namespace] of Object.entries(added))
       new PullSecret(`added-${name}-pull`, { namespace, credentials }, { provider });
-  return { ...before, added, servers: (call) => resourcesFor(calledObjects(call, sources)) };
+  return {
+    ...before,
+    added,
+    servers: (call, only = () => true) => resourcesFor(calledObjects(call, sources).filter(only)),
+  };
 }

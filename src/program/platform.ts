@@ -49,6 +49,7 @@ import type { StackContext } from "./context.ts";
 import { savedChart } from "./saved-charts.ts";
 import { hasLowPriority } from "./low-priority.ts";
 import { Tenant } from "../../components/platform/tenant.ts";
+import type { ChartObject } from "../plan/objects/index.ts";
 
 /** The foundation of applications and monitoring. */
 export interface Platform {
@@ -62,7 +63,7 @@ export interface Platform {
   /** Namespaces that manifests and charts create, by name, each as an output that waits for it. @default none */
   readonly added?: Readonly<Record<string, pulumi.Output<string>>>;
   /** Objects of manifests and charts that serve a call. @default none */
-  readonly servers?: (call: Call) => readonly pulumi.Resource[];
+  readonly servers?: (call: Call, only?: (object: ChartObject) => boolean) => readonly pulumi.Resource[];
   /** StorageClass of volumes; undefined: the cluster's default class. */
   readonly storageClassName: pulumi.Input<string> | undefined;
 }

@@ -241,7 +241,7 @@ const table = {
     fixture: "registry",
     needs: { images: ["restic"], tools: ["helm"] },
     buildsAhead: {
-      programs: [...pulumi, "pebble", "versitygw", "containerd"],
+      programs: [...pulumi, "pebble", "versitygw", "containerd", "cloudnative-pg"],
       images: ["flannel", "registry"],
       imagesOf: "prod",
     },

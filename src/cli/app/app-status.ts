@@ -9,12 +9,14 @@ import { runningPodOf, selects } from "../../engine/kubernetes/workload-pods.ts"
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { unfinishedRestoreLines } from "../../plan/workloads/index.ts";
 import { mapLimited } from "../../system/concurrency.ts";
-import { allKinds, type LiveMember, type Member, readMembers } from "../../operations/pods/live-app.ts";
+import { allKinds, belongsTo, type LiveMember, type Member, readMembers } from "../../operations/pods/live-app.ts";
 import { editedPaths } from "../../engine/inventory/kubectl-fields.ts";
 import { shortPath } from "../../engine/runtime/object-diff.ts";
 import type { Outline, OutlinedMember } from "../../operations/records/outline.ts";
 import { downNodes, strandedLines } from "./down-nodes.ts";
 import { readRoutes } from "../../engine/diagnosis/routes.ts";
+import { isPostgresCluster } from "../../plan/objects/index.ts";
+import { postgresRow, readPostgresClusters } from "./postgres-status.ts";
 
 /** A row of `status`, and an item of its JSON. */
 export interface WorkloadStatus {
@@ -62,8 +64,9 @@ export async function readStatus(
       .toReversed()
       .flatMap(({ kind, name, namespace }) => (kind === "service" ? [[name, namespace] as const] : [])),
   );
-  const [live, routes] = await Promise.all([
+  const [live, clusters, routes] = await Promise.all([
     readMembers(kubectl, members, allKinds, ["--show-managed-fields"]),
+    readPostgresClusters(kubectl, members),
     readRoutes(
       kubectl,
       members.flatMap(({ route }) => route ?? []),
@@ -79,13 +82,15 @@ export async function readStatus(
     isOptional !== true || (isNamed && members.filter((member) => member.name === name).length === 1);
   const rowsOf = async (member: LiveMember & OutlinedMember): Promise<WorkloadStatus[]> => {
     const { name, kind, pods } = member;
-    const shown = shownWorkloads(member);
+    const shown = [...shownWorkloads(member), ...clusters.filter((cluster) => belongsTo(member, cluster))];
     if (shown.length === 0) return isExpected(member) || member.workloads.length > 0 ? absent(member) : [];
     const rows = shown.map(async (workload, index) => {
-      const checks = checksAll || member.hasUnknownAddress;
+      const checks = !isPostgresCluster(workload) && (checksAll || member.hasUnknownAddress);
       const subject = subjectOf(workload, services);
       const pod =
-        kind !== "job" && (checks || members.length <= searchedMembers) ? runningPodOf(workload, pods) : undefined;
+        servingKinds.has(workload.kind) && (checks || members.length <= searchedMembers)
+          ? runningPodOf(workload, pods)
+          : undefined;
       const [diagnosis, databases] = await Promise.all([
         diagnose(workload, { evidence, pods, services, checksConnections: checks }),
         pod === undefined ? [] : unkeptDatabases(subject, pod, evidence),
@@ -177,6 +182,7 @@ function rowOf(
     const state = hasSucceeded(workload) ? "done" : specOf(workload).suspend === true ? "suspended" : "running";
     return { ...common, state: diagnosis?.state ?? state };
   }
+  if (isPostgresCluster(workload)) return { ...common, ...postgresRow(workload, pods, diagnosis) };
   const { readyReplicas, numberAvailable, desiredNumberScheduled } = statusOf(workload);
   const ready = readyReplicas ?? numberAvailable ?? 0;
   const desired = specOf(workload).replicas ?? desiredNumberScheduled ?? 0;

@@ -2,6 +2,9 @@ import { podSpecOf, statusOf, trueCondition } from "../../engine/kubernetes/live
 import { runLabel } from "../../engine/kubernetes/workload-pods.ts";
 import { inputFlags, readServiceCommand } from "../app/service-command.ts";
 import { requireAccess } from "../../engine/kubernetes/require-access.ts";
+import { postgresClusterLabel } from "../../plan/objects/index.ts";
+import { list } from "../../plan/util/index.ts";
+import type { KubeObject } from "../../engine/runtime/objects.ts";
 
 /** `npx quorum exec`: runs a command, or a shell, in the latest running pod of a service. Exits with the command's code. */
 export async function exec(argv: string[]): Promise<number> {
@@ -11,7 +14,7 @@ export async function exec(argv: string[]): Promise<number> {
     const main = statusOf(pod).containerStatuses?.find(({ name }) => name === podSpecOf(pod).containers[0]?.name);
     return main?.state?.running !== undefined && deletionTimestamp === undefined && labels[runLabel] === undefined;
   });
-  const pod = running.find((each) => trueCondition(each, "Ready") !== undefined) ?? running[0];
+  const pod = choosePod(service.name, running);
   if (pod === undefined) {
     const rest = `${service.name} --stack ${options.stack}`;
     const instead = service.kind === "service" ? `, and npx quorum run ${rest} starts a pod for a command` : "";
@@ -29,3 +32,20 @@ export async function exec(argv: string[]): Promise<number> {
   if (code === 1 && (await kubectl.denies({ ...permission, verb: "get" }))) await requireAccess(kubectl, [permission]);
   return code;
 }
+
+/** Chooses a ready pod, and of the instances of CloudNativePG the primary. @throws if a command could reach the wrong database */
+function choosePod(entry: string, pods: readonly KubeObject[]): KubeObject | undefined {
+  const labelOf = (pod: KubeObject, label: string): string | undefined => pod.metadata.labels?.[label];
+  // An entry that has other pods too is about those.
+  const own = pods.filter((pod) => labelOf(pod, postgresClusterLabel) === undefined);
+  if (own.length > 0) return readyOf(own);
+  const clusters = [...new Set(pods.flatMap((pod) => labelOf(pod, postgresClusterLabel) ?? []))].sort();
+  if (clusters.length > 1)
+    throw new Error(
+      `${entry} has the Clusters ${list(clusters)}; choose one with kubectl exec -it -n ${pods[0]?.metadata.namespace ?? ""} service/CLUSTER-rw -- psql`,
+    );
+  return readyOf(pods.filter((pod) => labelOf(pod, "cnpg.io/instanceRole") === "primary")) ?? readyOf(pods);
+}
+
+const readyOf = (pods: readonly KubeObject[]): KubeObject | undefined =>
+  pods.find((pod) => trueCondition(pod, "Ready") !== undefined) ?? pods[0];

@@ -12,6 +12,7 @@ import { diagnose, type Diagnosis, diagnosisOf, linesOf } from "./diagnose.ts";
 import { Evidence } from "./evidence.ts";
 import { probeSeconds } from "./probes.ts";
 import { preemptForJobs } from "../kubernetes/preempt.ts";
+import { isPostgresCluster } from "../../plan/objects/index.ts";
 
 /** How long a pod can be stuck before its rollout has failed. */
 const stuckSeconds = 30;
@@ -72,7 +73,9 @@ export class RolloutWatch {
    * @param isLast whether all must be diagnosed now, for a final report
    */
   async observe(objects: readonly KubeObject[], isLast: boolean = false): Promise<RolloutState> {
-    const workloads = objects.filter(({ kind }) => servingKinds.has(kind) || kind === "Job" || kind === "Pod");
+    const workloads = objects.filter(
+      (object) => servingKinds.has(object.kind) || ["Job", "Pod"].includes(object.kind) || isPostgresCluster(object),
+    );
     const where = namespaceFlags(workloads);
     const pods = workloads.length === 0 ? [] : ((await getPermitted(this.#kubectl, ["pods", ...where])) ?? []);
     const evidence = new Evidence(this.#kubectl, this.#logs);

@@ -21,6 +21,7 @@ import { reportTask, verboseOnly } from "../../system/progress.ts";
 import { reportUnready, runsPods } from "../rollout/workload-tasks.ts";
 import { closeConnections, keepConnections } from "../rollout/old-connections.ts";
 import type { RolloutGuard } from "../rollout/rollout-guard.ts";
+import { isPostgresCluster } from "../../plan/objects/index.ts";
 
 export interface ApplySettings {
   readonly kubectl: Kubectl;
@@ -121,7 +122,7 @@ export async function applyPlan(
   );
   const kept = plan.removals
     .filter(({ entry, keptBecause }) => keptBecause !== undefined && entry.keep !== undefined)
-    .map(({ entry }) => entry);
+    .map(({ entry }) => (isPostgresCluster(entry) ? { ...entry, givenUp: true } : entry));
   const now = unionOf(kept, rememberEnded(waves, plan.changes, true));
   await recordInventory(kubectl, home, unionOf(plan.remembered, now), outputs);
 }

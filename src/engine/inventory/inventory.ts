@@ -16,6 +16,8 @@ export interface InventoryEntry extends ObjectIdentity {
   readonly ended?: boolean | undefined;
   /** Set for an object that the user's own code has declared. Readers that do not know this field ignore it. */
   readonly byUser?: boolean | undefined;
+  /** Set for a retained Cluster of CloudNativePG whose removal was allowed, so that later runs do not refuse it again. */
+  readonly givenUp?: boolean | undefined;
 }
 
 export interface Inventory {

@@ -1,6 +1,6 @@
 import type { types } from "@pulumi/kubernetes";
 import type { Unwrap } from "@pulumi/pulumi";
-import { attempt, parseJson } from "../../plan/util/index.ts";
+import { attempt, parseJson, valueAt } from "../../plan/util/index.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 
 type Labels = Readonly<Record<string, string>>;
@@ -129,6 +129,8 @@ export const templateOf = (workload: KubeObject): LivePodTemplate => specOf(work
 export const podLabelsOf = (object: KubeObject): Labels => ({
   ...object.metadata.labels,
   ...templateOf(object).metadata?.labels,
+  // A Cluster of CloudNativePG has no template.
+  ...(valueAt(object, ["spec", "inheritedMetadata", "labels"]) as Labels | undefined),
 });
 
 /** A workload with another template for its pods. */

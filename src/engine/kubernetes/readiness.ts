@@ -1,5 +1,7 @@
 import type { KubeObject } from "../runtime/objects.ts";
 import { type LiveStatus, specOf, statusOf, trueCondition } from "./live-fields.ts";
+import { instancesOf, isPostgresCluster } from "../../plan/objects/index.ts";
+import { postgresStateOf } from "./postgres-state.ts";
 
 /** Readiness of an object. */
 export interface Readiness {
@@ -31,6 +33,7 @@ const checks = new Map<string, (object: KubeObject, context: ReadinessContext) =
   ["CustomResourceDefinition", (object) => condition(object, "Established", "its kind is not established yet")],
   ["APIService", (object) => condition(object, "Available", "its API is not available yet")],
   ["Namespace", namespace],
+  ["Cluster", postgresCluster],
 ]);
 
 /** Whether an object is ready. Kinds with nothing to wait for are ready as soon as they exist. */
@@ -118,6 +121,13 @@ function claim(object: KubeObject, context: ReadinessContext): Readiness {
 function namespace(object: KubeObject): Readiness {
   const { phase = "Active" } = statusOf(object);
   return phase === "Active" ? yes : no(`its phase is ${phase}`);
+}
+
+function postgresCluster(object: KubeObject): Readiness {
+  if (!isPostgresCluster(object) || instancesOf(object).desired === 0) return yes;
+  const { takesWrites, text } = postgresStateOf(object);
+  if (statusOf(object).phase?.includes("unrecoverable") === true && !takesWrites) return failed(text);
+  return takesWrites ? yes : no(text);
 }
 
 function condition(object: KubeObject, type: string, reason: string): Readiness {

@@ -2,6 +2,7 @@ import { minReadySeconds } from "../../plan/services/index.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 import { specOf, statusOf } from "./live-fields.ts";
 import { compareText } from "../../plan/util/index.ts";
+import { isPostgresCluster, postgresClusterLabel } from "../../plan/objects/index.ts";
 
 /** Marks the pod of a one-off command, which also has its service's labels. */
 export const runLabel = "quorum.dev/run";
@@ -10,6 +11,7 @@ export const runLabel = "quorum.dev/run";
 export function selects(owner: KubeObject, { metadata }: KubeObject): boolean {
   if (owner.metadata.namespace !== metadata.namespace) return false;
   if (owner.kind === "Pod") return owner.metadata.name === metadata.name;
+  if (isPostgresCluster(owner)) return metadata.labels?.[postgresClusterLabel] === owner.metadata.name;
   const { selector } = specOf(owner);
   const desired =
     owner.kind === "Job" ? { "batch.kubernetes.io/job-name": owner.metadata.name } : selector?.matchLabels;

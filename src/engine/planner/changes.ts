@@ -29,6 +29,7 @@ import type { Rerun } from "./failed-jobs.ts";
 import { endedJobs, withoutGeneratedLabels } from "./one-off.ts";
 import { claimsReplicas, leavesReplicas, withLiveReplicas, withoutReplicas } from "../inventory/scale.ts";
 import type { Wave } from "../runtime/waves.ts";
+import { isPostgresCluster } from "../../plan/objects/index.ts";
 
 /** The planned change of one of the program's objects. */
 export interface ObjectChange {
@@ -131,7 +132,9 @@ export async function planChanges(
   const candidates = all.filter((candidate) => !isGone(candidate));
   const claims = known.filter(({ kind }) => kind === "PersistentVolumeClaim");
   const untouched = isRollback ? unionOf(userEntries(known, declared), withoutThose(claims, entriesOf(program))) : [];
-  const remaining = withoutThose(known.filter(isServing), [...entriesOf(program), ...untouched]);
+  const mayHaveData = (entry: InventoryEntry) =>
+    isServing(entry) || (isPostgresCluster(entry) && entry.givenUp !== true);
+  const remaining = withoutThose(known.filter(mayHaveData), [...entriesOf(program), ...untouched]);
   const existing = [...found, ...(remaining.length === 0 ? [] : await kubectl.get(remaining))];
   const before = existing.filter((item) => !leaving.includes(item) && isOurs(item.metadata.labels, home));
   // Before the dry run, whose errors for the same changes name no fix.

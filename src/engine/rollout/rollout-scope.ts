@@ -9,6 +9,7 @@ import { getPermitted } from "../kubernetes/read-objects.ts";
 import { readinessOf } from "../kubernetes/readiness.ts";
 import { subjectOf } from "../diagnosis/cause.ts";
 import { hasUnknown, unknown } from "../runtime/registration.ts";
+import { isPostgresCluster } from "../../plan/objects/index.ts";
 
 /** Which workloads a run answers for, by their keys. It is decided before the run changes any. */
 export interface RolloutScope {
@@ -45,8 +46,10 @@ export async function readScope(
   const isIdle = existing.length === 0 || changes.every(({ action }) => action === "same");
   // A container that crashes is ready again after each restart.
   const pods = isIdle ? [] : ((await getPermitted(kubectl, ["pods", ...namespaceFlags(existing)])) ?? []);
+  // A Cluster of CloudNativePG is never rolled back, but one that is down must not fail an unrelated run either.
+  const clusters = changes.filter(({ object }) => isPostgresCluster(object));
   const down = keysOf(
-    workloads.filter(
+    [...workloads, ...clusters.filter(({ desired }) => !keys.has(desired.key))].filter(
       ({ live }) => live && (!readinessOf(live).ready || recentExit(podsOf(live, pods), 0) !== undefined),
     ),
   );
@@ -64,7 +67,9 @@ export async function readScope(
   // A restored app runs no job, and has run before. Only a Service must still not switch to pods that are down.
   const dependents = written.filter(({ object: { kind } }) => (restores ? kind === "Service" : kind !== "CronJob"));
   const urns = new Set(dependents.flatMap(({ desired }) => desired.dependencies));
-  const needed = workloads.filter(({ desired }) => history?.needsAll === true || urns.has(desired.urn));
+  const needed = [...workloads, ...clusters].filter(
+    ({ desired }) => history?.needsAll === true || urns.has(desired.urn),
+  );
   return { changed: keysOf(changed), inherited: new Map(inherited), needed: keysOf(needed), down };
 }
 

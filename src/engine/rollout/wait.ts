@@ -25,6 +25,7 @@ import { isTaskRunning, isTerminal, verboseOnly } from "../../system/progress.ts
 import type { AnswerWatch } from "./answers.ts";
 import { reportReady, reportUnready } from "./workload-tasks.ts";
 import type { OffNodes } from "../kubernetes/off-nodes.ts";
+import { isPostgresCluster } from "../../plan/objects/index.ts";
 
 export interface WaitSettings extends WatchSettings {
   readonly log: (line: string) => void;
@@ -151,8 +152,8 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
     if (now - podsSeen > podLookSeconds * 1000 || failed.length > 0 || isOver) {
       podsSeen = now;
       const state = await watch.observe(awaited, isOver);
-      const migration = awaited.find((object) => isMigration(object) && hasRunningPod(object, state.pods));
-      if (migration !== undefined && settings.hasTimeout !== true) [timedFrom, isOver] = [now, false];
+      if (awaited.some((object) => isAtLongWork(object, state.pods)) && settings.hasTimeout !== true)
+        [timedFrom, isOver] = [now, false];
       const crashed = [...settled].filter(([key, object]) =>
         recentExit(podsOf(object, state.pods), readyAt.get(key) ?? 0),
       );
@@ -181,6 +182,15 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
     // Visitors get the errors of a failing release until it is rolled back.
     await pause(now - started < 10_000 || erring.length > 0 ? 1000 : 2000);
   }
+}
+
+/** Whether it takes as long as the data are large: a migration, or a Job that imports, recovers or clones an instance of CloudNativePG. */
+function isAtLongWork(object: KubeObject, pods: readonly KubeObject[]): boolean {
+  if (!isPostgresCluster(object)) return isMigration(object) && hasRunningPod(object, pods);
+  return hasRunningPod(
+    object,
+    pods.filter(({ metadata }) => metadata.labels?.["cnpg.io/jobRole"] !== undefined),
+  );
 }
 
 const isGivenUp = ({ metadata }: KubeObject, { givenUp = [] }: WaitSettings): boolean =>

@@ -1,6 +1,7 @@
 import { compareText } from "../../plan/util/index.ts";
 import type { DesiredObject, KubeObject } from "./objects.ts";
 import { groupOf } from "./objects.ts";
+import { isPostgresCluster } from "../../plan/objects/index.ts";
 
 /** Objects that may be applied together, in their order. */
 export interface Wave {
@@ -129,7 +130,7 @@ function placeNodes(nodes: readonly Node[]): Node[] {
 }
 
 function isGate(node: Node): boolean {
-  return gateKinds.has(node.desired.object.kind);
+  return gateKinds.has(node.desired.object.kind) || isPostgresCluster(node.desired.object);
 }
 
 function rankOf(object: KubeObject): number {

@@ -347,6 +347,15 @@ export const parts = {
     held: "1.10 requires Go 1.27",
     binaries: { "kustomize-controller": "github.com/fluxcd/kustomize-controller" },
   },
+  // Only for tests of docs/apps/cloudnative-pg.md.
+  "cloudnative-pg": {
+    module: "github.com/cloudnative-pg/cloudnative-pg",
+    held: "the release of its Barman Cloud plugin is built against 1.30",
+    binaries: {
+      "cloudnative-pg": "github.com/cloudnative-pg/cloudnative-pg/cmd/manager",
+      "plugin-barman-cloud": "github.com/cloudnative-pg/plugin-barman-cloud/cmd/manager",
+    },
+  },
   kubeconform: {
     module: "github.com/yannh/kubeconform",
     binaries: { kubeconform: "github.com/yannh/kubeconform/cmd/kubeconform" },

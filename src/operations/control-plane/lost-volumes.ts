@@ -19,6 +19,7 @@ import type { OperationContext } from "./operation-context.ts";
 import { addressOf, runOn } from "../hosts/run-operation.ts";
 import { clusterRegistry } from "../../plan/images/index.ts";
 import { ownerLabel, stackLabel } from "../../../components/platform/stack-labels.ts";
+import { instanceOf, type LostInstance } from "./lost-instances.ts";
 
 /** A volume of a host that the user has declared lost. */
 export interface HostVolume extends NodeVolume {
@@ -32,6 +33,7 @@ export interface HostVolume extends NodeVolume {
   readonly stack?: Pick<Offer, "stack" | "owner"> | undefined;
   readonly backup: VolumeBackupPlan | undefined;
   readonly lastBackup: string | undefined;
+  readonly instance?: LostInstance | undefined;
 }
 
 /**
@@ -66,8 +68,18 @@ export async function findHostVolumes(
       const state = isLost ? "lost" : missing === undefined ? "unknown" : "kept";
       const { [stackLabel]: name, [ownerLabel]: owner } = labels ?? {};
       const stack = name === undefined ? undefined : { stack: name, owner };
+      const instance = await instanceOf(kubectl, bound);
       if (isOwn || isUsed)
-        found.push({ ...volume, state, bound, isOwn, stack, backup, lastBackup: statusOf(cronJob).lastSuccessfulTime });
+        found.push({
+          ...volume,
+          state,
+          bound,
+          isOwn,
+          stack,
+          instance,
+          backup,
+          lastBackup: statusOf(cronJob).lastSuccessfulTime,
+        });
     }
   }
   return found;
@@ -109,10 +121,13 @@ export function announceVolumes({ log, options }: Run<Flags<"markdown">>, volume
 }
 
 function outcomeOf(volume: HostVolume): string {
-  const { state, isOwn, backup, lastBackup } = volume;
+  const { state, isOwn, instance, backup, lastBackup } = volume;
   if (state === "kept") return "is kept, as the machine has its directory";
   if (state === "unknown")
     return `${outcomeOf({ ...volume, state: "lost" })}, unless the new machine has its directory`;
+  if (instance?.source !== undefined) return `is cloned again by CloudNativePG, from ${instance.source}`;
+  if (instance !== undefined)
+    return `is left alone, as the Cluster ${instance.cluster} HAS NO PRIMARY: see docs/runbooks/postgres-cluster.md`;
   if (!isOwn && volume.stack !== undefined)
     return `belongs to ${stackTitle(volume.stack)}: its pods wait until backup restore runs for that stack, or the claim is deleted`;
   if (!isOwn)

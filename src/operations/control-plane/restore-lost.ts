@@ -12,6 +12,7 @@ import { announceVolumes, findHostVolumes, type HostVolume } from "./lost-volume
 import { confirmLosses, type OperationContext } from "./operation-context.ts";
 import { repairRegistry } from "../images/cluster-images.ts";
 import type { DeployRun } from "../deploy/deployment.ts";
+import { removeInstance } from "./lost-instances.ts";
 
 export interface LostHosts {
   /** The hosts that the user has declared lost. */
@@ -47,11 +48,13 @@ export async function restoreLostVolumes(context: OperationContext, run: DeployR
   );
   const cluster = { ...(await openStackCluster(stack)), options };
   const { kubectl } = cluster;
-  await giveUpAll(cluster, lost, ["control-plane", ...command, "--stack", options.stack]);
+  await removeInstances(cluster, lost);
+  const claimed = lost.filter(({ instance }) => instance === undefined);
+  await giveUpAll(cluster, claimed, ["control-plane", ...command, "--stack", options.stack]);
   await run.hosts?.beforeSteps();
   await runHostSteps(await openSession(run, "available"));
   for (const node of leaving) await kubectl.call(["cordon", node], { idempotent: true });
-  const own = lost.filter(({ isOwn }) => isOwn);
+  const own = claimed.filter(({ isOwn }) => isOwn);
   // They are read again for what `giveUp` has recorded.
   for (const volume of await readNodeVolumes(kubectl))
     if (isAmong(own, volume)) await replaceClaim(kubectl, volume, options.timeoutSeconds);
@@ -69,6 +72,27 @@ export async function restoreLostVolumes(context: OperationContext, run: DeployR
     throw new Error(
       `the restore of ${list(failed)} has failed, so no pod uses the new volume; fix the cause above, or add --allow-empty-volumes if there is no backup`,
     );
+}
+
+/** Gives up the instances of CloudNativePG whose data the primary has. */
+async function removeInstances({ kubectl }: Cluster, lost: readonly HostVolume[]): Promise<void> {
+  const removed = new Set<string>();
+  for (const volume of lost) {
+    const { instance, namespace, object } = volume;
+    if (instance?.source === undefined) continue;
+    // No provisioner can delete its directory.
+    await kubectl.call([
+      "patch",
+      "persistentvolume",
+      object.metadata.name,
+      "-p",
+      '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}',
+    ]);
+    // An instance can have several volumes, and its successor can get its name.
+    if (!removed.has(`${namespace}/${instance.name}`)) await removeInstance(kubectl, namespace, instance);
+    removed.add(`${namespace}/${instance.name}`);
+    await forgetVolume(kubectl, volume);
+  }
 }
 
 /** Marks the volumes as lost, and stops the workloads that must not start before a restore. */

@@ -53,7 +53,7 @@ export const allKinds = "deployments,statefulsets,daemonsets,cronjobs,jobs,pods"
 
 const labelOf = { service: "app", job: jobLabel, entry: manifestLabel } as const;
 
-function belongsTo({ name, kind, namespace }: Member, object: KubeObject): boolean {
+export function belongsTo({ name, kind, namespace }: Member, object: KubeObject): boolean {
   const labels = podLabelsOf(object);
   if (object.metadata.namespace !== namespace || labels[labelOf[kind]] !== name) return false;
   return kind === "entry" || labels[manifestLabel] === undefined;

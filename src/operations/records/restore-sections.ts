@@ -3,6 +3,7 @@ import { mapOf, mapValues, present } from "../../plan/util/index.ts";
 import { withSecretsOf } from "./release-secrets.ts";
 import { appSections, type Sections } from "./release.ts";
 import { keepData, type LaterRelease } from "./keep-data.ts";
+import { type ChartObject, isFor } from "../../plan/objects/index.ts";
 
 /**
  * The sections of a stack file with the app of an earlier release, except for what `keepData` takes from later ones.
@@ -33,6 +34,24 @@ export function withOtherSections(file: Sections, release: Sections): Sections {
   const those = (sections: Sections, kept: boolean) =>
     Object.fromEntries(Object.entries(sections).filter(([key]) => isKept(key) === kept));
   return { ...those(file, true), ...withSecretsOf(file, those(release, false)) };
+}
+
+/**
+ * Keeps the file's patches of Secrets of manifests and charts. Those objects are not rolled back, and would lose their values.
+ *
+ * @param objects those of the checkout's manifests and charts
+ */
+export function withSecretPatches(restored: Sections, file: Sections, objects: readonly ChartObject[]): Sections {
+  const secrets = objects.filter(({ kind }) => kind === "Secret");
+  const kept = Object.entries(mapOf(file["quorum:patches"])).filter(
+    ([pattern]) =>
+      pattern.startsWith("Secret ") &&
+      secrets.some(({ kind, metadata }) =>
+        isFor(pattern, { kind, name: metadata.name, namespace: metadata.namespace }),
+      ),
+  );
+  if (kept.length === 0) return restored;
+  return { ...restored, "quorum:patches": { ...Object.fromEntries(kept), ...mapOf(restored["quorum:patches"]) } };
 }
 
 /** Pins builds to digests, by name. */

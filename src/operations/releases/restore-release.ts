@@ -15,7 +15,7 @@ import { appChanges, otherChanges } from "./release-changes.ts";
 import { withoutSecrets } from "../records/release-secrets.ts";
 import { readWholeReleases } from "../records/release-store.ts";
 import { digestsOf, type Release, releaseName, type Sections, shortCommit } from "../records/release.ts";
-import { restoreSections, withDigests, withOtherSections } from "../records/restore-sections.ts";
+import { restoreSections, withDigests, withOtherSections, withSecretPatches } from "../records/restore-sections.ts";
 import { findUnrecordedImages, imageLocation } from "../records/running-release.ts";
 import type { Run } from "../stack/run.ts";
 import { stackImages } from "../supply-chain/stack-images.ts";
@@ -27,6 +27,10 @@ import type { PulumiConfig } from "../../engine/stack-file/read-stack.ts";
 import { asPartial } from "../../config/runner.ts";
 import { openSession } from "../stack/open-engine.ts";
 import { keepRunningSecrets } from "../secrets/kept-secrets.ts";
+import { isPostgresCluster } from "../../plan/objects/index.ts";
+import { objectsOf } from "../../plan/calls/index.ts";
+import { withObjects } from "../../engine/stack-file/with-objects.ts";
+import { refuseOlderDatabases } from "./older-databases.ts";
 
 /** Chooses the release, checks that it can be restored, and says what changes. */
 export async function restoreRelease(run: Run, number: number | undefined): Promise<Run> {
@@ -55,7 +59,10 @@ export async function restoreRelease(run: Run, number: number | undefined): Prom
     ...running.toReversed().map(digestsOf),
     withoutKeys(digestsOf(target), pageImage),
   ) as Record<string, string>;
-  const restore = (sections: Sections) => restoreSections(current(sections), wholeConfig(target), running);
+  const objects = Object.values((await withObjects(config)).additions).flatMap(objectsOf);
+  refuseOlderDatabases(target, deployed, objects.filter(isPostgresCluster));
+  const restore = (sections: Sections) =>
+    withSecretPatches(restoreSections(current(sections), wholeConfig(target), running), sections, objects);
   refuseOlderClaims(target, restore(stack.sections()), running);
   const note = isOlder && !(await isOlderThan(target)) ? precedingCheckout : {};
   const restored = stack.with({
@@ -63,7 +70,8 @@ export async function restoreRelease(run: Run, number: number | undefined): Prom
   });
   await refuseMissingImages(validateRestored(restored, target, "available"), restored, target);
 
-  const summary = restoreSections(withoutSecrets(current(stack.sections())), target.config, running);
+  const plain = withoutSecrets(current(stack.sections()));
+  const summary = withSecretPatches(restoreSections(plain, target.config, running), plain, objects);
   const restores = {
     ...target,
     rollbackTo: target.number,

@@ -15,7 +15,14 @@ import {
 } from "../calls/index.ts";
 import { type ExistingInputs, existingScraper } from "../monitoring/existing/index.ts";
 import { scrapedPods } from "../monitoring/scrape/index.ts";
-import { entriesOf, servicesOf, servicesOfApiServers } from "../manifests/index.ts";
+import {
+  callableServices,
+  entriesOf,
+  instancePorts,
+  operatorPods,
+  postgresClusters,
+  servicesOfApiServers,
+} from "../manifests/index.ts";
 import { type Callees, callsOf } from "./call-connections.ts";
 import { clientConnections } from "./client-connections.ts";
 import { parts } from "../catalog/index.ts";
@@ -46,10 +53,19 @@ function connectionsOf(
   const remoteConnections = otherNamespaces(item).flatMap((namespace) =>
     calls.flatMap((call) => (isPeer(call.to) ? [{ ...call, from: { kind: "elsewhere", namespace } as const }] : [])),
   );
-  // Pods in other namespaces have no NetworkPolicies of the stack.
-  if (item.ownNamespace !== undefined) return remoteConnections;
   const { prometheus, existing } = settings.monitoring;
   const scraper = prometheus.enabled ? parts.prometheus.pods : existingScraper(existing);
+  const scraped =
+    scraper === undefined
+      ? []
+      : scrapedPods({ [name]: item }).flatMap(({ namespace, labels, port }) => {
+          if (namespace === item.namespace)
+            return item.ownNamespace === undefined ? tcp(scraper, { ...own, only: labels }, port, item.key) : [];
+          return prometheus.enabled ? tcp(scraper, { kind: "elsewhere", namespace, labels }, port, item.key) : [];
+        });
+  // Pods in other namespaces have no NetworkPolicies of the stack.
+  if (item.ownNamespace !== undefined) return [...remoteConnections, ...scraped];
+  const hasInstances = postgresClusters({ item }).some(({ metadata }) => metadata.namespace === item.namespace);
   return [
     ...remoteConnections,
     // Pods of one manifest or chart can connect to each other.
@@ -64,14 +80,13 @@ function connectionsOf(
       const from: Endpoint = { kind: "api-server", addresses: network.apiServers };
       return ports.map((to): Connection => ({ from, to: { ...own, only: selector }, ...to, why: item.key }));
     }),
-    ...(scraper === undefined
-      ? []
-      : scrapedPods({ [name]: item }).map(({ labels, port }) =>
-          tcp(scraper, { ...own, only: labels }, port, item.key),
-        )),
-    ...(usesApiServer(item) ? callsApiServer(own, network, item.key) : []),
+    ...scraped,
+    ...(hasInstances
+      ? [tcp({ kind: "elsewhere", ...operatorPods(settings.additions ?? {}) }, own, instancePorts.status, item.key)]
+      : []),
+    ...(hasInstances || usesApiServer(item) ? callsApiServer(own, network, item.key) : []),
     ...calls,
-    ...servicesOf(name, item).flatMap(({ beside, selector = {}, ports }) =>
+    ...callableServices(name, item).flatMap(({ beside, selector = {}, ports }) =>
       beside ? clientConnections({ ...own, only: selector }, item.calledFrom, ports, `${item.key}.calledFrom`) : [],
     ),
     ...outboundOf(own, item.outbound, `${item.key}.outbound`),

@@ -14,9 +14,17 @@ export {
   isSelected,
   ruleBackends,
   servicesOf,
+  callableServices,
   servicesOfApiServers,
   type ServiceSpec,
   serviceSpecOf,
 } from "./manifest-services.ts";
 export { settled } from "./settle.ts";
 export { withAdmittedTokens } from "./tokens.ts";
+export {
+  clusterServiceNames,
+  instanceImages,
+  instancePorts,
+  operatorPods,
+  postgresClusters,
+} from "./postgres-clusters.ts";

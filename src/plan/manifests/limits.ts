@@ -10,22 +10,26 @@ export function defaultLimits({ memoryMiB = 256, ephemeralMiB = 256 }: Container
   return { cpuMillis: 1000, memoryMiB, ephemeralMiB };
 }
 
-/** Pods whose containers have twice their request as a limit where the default one is below it: Kubernetes would reject them. */
 export function withLimitsAboveRequests(pods: PodTemplate, limits?: ContainerLimits): PodTemplate {
+  return { ...pods, spec: withContainers(pods, (container) => withRaisedLimits(container, limits)) };
+}
+
+/** Sets twice the request as a limit where the default one is below it: Kubernetes would reject the container. */
+export function withRaisedLimits<Item extends Pick<Container, "resources">>(
+  container: Item,
+  limits?: ContainerLimits,
+): Item {
   const { cpuMillis, memoryMiB, ephemeralMiB } = defaultLimits(limits);
   const defaults = [
     { name: "cpu", amount: cpuMillis, unit: "m" },
     { name: "memory", amount: memoryMiB, unit: "Mi" },
     { name: "ephemeral-storage", amount: ephemeralMiB, unit: "Mi" },
   ];
-  const limited = (container: Container): Container => {
-    const { requests = {}, limits: own = {} } = container.resources ?? {};
-    const raised = defaults.flatMap(({ name, amount, unit }) => {
-      const requested = Math.round((parseQuantity(requests[name]) ?? 0) / (parseQuantity(`1${unit}`) ?? 1));
-      return own[name] === undefined && requested > amount ? [[name, `${2 * requested}${unit}`] as const] : [];
-    });
-    if (raised.length === 0) return container;
-    return { ...container, resources: { ...container.resources, limits: { ...own, ...Object.fromEntries(raised) } } };
-  };
-  return { ...pods, spec: withContainers(pods, limited) };
+  const { requests = {}, limits: own = {} } = container.resources ?? {};
+  const raised = defaults.flatMap(({ name, amount, unit }) => {
+    const requested = Math.round((parseQuantity(requests[name]) ?? 0) / (parseQuantity(`1${unit}`) ?? 1));
+    return own[name] === undefined && requested > amount ? [[name, `${2 * requested}${unit}`] as const] : [];
+  });
+  if (raised.length === 0) return container;
+  return { ...container, resources: { ...container.resources, limits: { ...own, ...Object.fromEntries(raised) } } };
 }

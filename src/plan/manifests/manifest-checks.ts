@@ -16,7 +16,7 @@ import { oneProblem, type Problem, problemAt } from "../util/index.ts";
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { annotationProblems, type ControllerSettings } from "./manifest-annotations.ts";
 import { createdNamespaces } from "./manifest-namespaces.ts";
-import { calledServices, servicesOf } from "./manifest-services.ts";
+import { callableServices, calledServices } from "./manifest-services.ts";
 
 interface Caller {
   readonly calls: readonly Call[];
@@ -132,7 +132,7 @@ function callProblems(key: string, call: Call, sources: ManifestSources, stack: 
   const called = calledServices(callee, sources);
   if (called.length === 0) {
     const added = Object.entries(sources).flatMap(([name, item]) =>
-      servicesOf(name, item).map((service) => service.name),
+      callableServices(name, item).map((service) => service.name),
     );
     return [undeclared(key, callee, callee, { declared, external, added })];
   }

@@ -3,6 +3,7 @@ import { type ManifestSources, type Container, objectsOf, type PodTemplate, with
 import { pullSecretName } from "../platform/index.ts";
 import { stringsIn } from "../util/index.ts";
 import { accountOf } from "./tokens.ts";
+import { instanceImages } from "./postgres-clusters.ts";
 
 /** The images of pods, those of volumes included. */
 export function imagesOfPods({ spec = {} }: PodTemplate): string[] {
@@ -25,7 +26,8 @@ export function mentionedRepositories(sources: ManifestSources): string[] {
   const strings = objects
     .filter(({ kind }) => kind !== "CustomResourceDefinition")
     .flatMap((object) => stringsIn(object));
-  return [...new Set(strings.flatMap(({ text }) => text.match(fullReference) ?? []).map(repositoryOf))].sort();
+  const texts = [...strings.map(({ text }) => text), ...instanceImages(sources)];
+  return [...new Set(texts.flatMap((text) => text.match(fullReference) ?? []).map(repositoryOf))].sort();
 }
 
 /** Pods whose images are resolved to full references, or to the mirror, like those of services. Builds keep their names until they are built. */

@@ -10,7 +10,8 @@ import {
   type PodTemplate,
   type SecuredPods,
 } from "../calls/index.ts";
-import { type ChartObject, isBuiltIn } from "../objects/index.ts";
+import { type ChartObject, isBuiltIn, isPostgresCluster, postgresClusterLabel } from "../objects/index.ts";
+import { clusterServiceNames, instancePorts, postgresClusters } from "./postgres-clusters.ts";
 
 /** A Service of a manifest or chart, with the fields that its callers need. */
 export interface ManifestService extends SecuredPods {
@@ -67,11 +68,27 @@ export function servicesOf(name: string, source: ManifestSource): ManifestServic
     });
 }
 
+/** The Services of an entry, with those that CloudNativePG creates for its Clusters. */
+export function callableServices(addition: string, source: ManifestSource): ManifestService[] {
+  const operated = postgresClusters({ source }).flatMap((cluster) =>
+    clusterServiceNames(cluster).map((name): ManifestService => ({
+      addition,
+      podSecurity: source.podSecurity,
+      name,
+      namespace: cluster.metadata.namespace ?? "",
+      beside: cluster.metadata.namespace === source.namespace,
+      selector: { [postgresClusterLabel]: cluster.metadata.name },
+      ports: [{ port: instancePorts.postgres, protocol: "TCP" }],
+    })),
+  );
+  return [...servicesOf(addition, source), ...operated];
+}
+
 /**
  * The Services that a call refers to: one by its own name, or all Services of a manifest or chart by the entry's name.
  */
 export function calledServices(callee: string, sources: ManifestSources): ManifestService[] {
-  const all = Object.entries(sources).flatMap(([name, source]) => servicesOf(name, source));
+  const all = Object.entries(sources).flatMap(([name, source]) => callableServices(name, source));
   const named = all.filter(({ name }) => name === callee);
   return named.length > 0 ? named : all.filter(({ addition }) => addition === callee);
 }
@@ -89,6 +106,10 @@ export function calledObjects(call: Call, sources: ManifestSources): ChartObject
   if (other !== undefined && services.length === 0)
     return objects.filter((object) => !isBuiltIn(object) && object.metadata.namespace === other.namespace);
   return objects.filter((object) => {
+    if (isPostgresCluster(object))
+      return services.some(
+        ({ name, namespace }) => namespace === object.metadata.namespace && clusterServiceNames(object).includes(name),
+      );
     const pods = ["Deployment", "StatefulSet"].includes(object.kind) ? podsOf(object) : undefined;
     return services.some(
       ({ namespace, selector }) =>

@@ -1,11 +1,13 @@
 import type { ImageContext, KnownImages } from "../images/index.ts";
 import { isMeshed, type MeshMode } from "../catalog/index.ts";
-import { type ChartObject, type Patches, setsField } from "../objects/index.ts";
+import { type ChartObject, isPostgresCluster, type Patches, setsField } from "../objects/index.ts";
 import { type ManifestSource, manifestLabel, withIngressClass, withPods } from "../calls/index.ts";
 import { withResolvedImages, withPullSecret } from "./manifest-images.ts";
-import { type ContainerLimits, withLimitsAboveRequests } from "./limits.ts";
+import { type ContainerLimits, withLimitsAboveRequests, withRaisedLimits } from "./limits.ts";
 import { settledPods, withLabels } from "./manifest-pods.ts";
 import { userFields, withKnownUsers } from "./users.ts";
+import { settledCluster } from "./postgres-clusters.ts";
+import { mapOf } from "../util/index.ts";
 
 /** Stack settings that extra manifests and charts are adapted to. */
 export interface Setting {
@@ -42,6 +44,13 @@ export function settled(
   const selected = controlPlane.policyEnforcer === "vpc-cni" ? { [manifestLabel]: name } : {};
   const change = (object: ChartObject): ChartObject => {
     const isOwn = object.metadata.namespace === namespace;
+    if (isPostgresCluster(object)) {
+      if (!isOwn) return settledCluster(object, { [manifestLabel]: name });
+      return settledCluster(
+        { ...object, spec: withRaisedLimits(mapOf(object["spec"]), security?.containerLimits) },
+        labels,
+      );
+    }
     const own = isOwn ? withSelector(withIngressClass(settle(object), className), selected) : object;
     // Last, because known images are looked up by the names that users write.
     return withPods(own, (pods) =>

@@ -8,6 +8,7 @@ export { podImages, withImages } from "./pod-images.ts";
 export { containerRequests, type ContainerRequests } from "./container-requests.ts";
 export { podProblems } from "./pod-problems.ts";
 export { type MergedPod, mergePod, type PodChanges } from "./pod.ts";
+export { instancesOf, isPostgresCluster, postgresClusterLabel, postgresGroup } from "./postgres-cluster.ts";
 export { parseQuantity } from "./quantity.ts";
 export { replacementOf } from "./removed-apis.ts";
 export { type Selector, selects } from "./selector.ts";

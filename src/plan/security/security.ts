@@ -1,7 +1,7 @@
 import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import type { AccessGroups } from "./access-roles.ts";
 import { alwaysExempt } from "./admission.ts";
-import { createdNamespaces } from "../manifests/index.ts";
+import { createdNamespaces, instanceImages, postgresClusters } from "../manifests/index.ts";
 import { solverRepository } from "../connections/index.ts";
 import {
   controlPlaneImages,
@@ -14,7 +14,7 @@ import {
 import type { EtcdJobControlPlane } from "../control-plane/etcd-jobs/index.ts";
 import type { MeshMode } from "../catalog/index.ts";
 import { type NamespaceInputs, planNamespaces, type PlannedNamespace } from "./namespaces.ts";
-import type { NamespaceRole } from "../calls/index.ts";
+import type { ManifestSources, NamespaceRole } from "../calls/index.ts";
 import { deliveryNamespaces, type DeliverySettings } from "../delivery/index.ts";
 import { type ContainerRange, containerRange, type Quota, type QuotaInputs, quotaOf } from "./quota.ts";
 import { offersPlatform } from "../platform/index.ts";
@@ -22,6 +22,7 @@ import { offersPlatform } from "../platform/index.ts";
 /** Settings that determine which images admission allows. */
 export interface AdmissionSettings {
   readonly platform: "owned" | "shared";
+  readonly additions?: ManifestSources | undefined;
   readonly images: NamespaceInputs["images"] &
     Slice<StackKeys["images"], "mirror?" | "trusted"> & { readonly catalog: ImageCatalog };
   readonly mesh?: (MeshMode & { readonly proxyImages?: readonly string[] | undefined }) | undefined;
@@ -53,6 +54,7 @@ export interface SecurityPlan {
   readonly quotas: Readonly<Partial<Record<NamespaceRole, Quota>>>;
   readonly range: ContainerRange;
   readonly access: AccessGroups;
+  readonly hasPostgresClusters?: boolean;
   /** Undefined if another stack owns the cluster. */
   readonly admission:
     | (PlannedAdmission & {
@@ -103,6 +105,7 @@ export function planSecurity(
     ),
     range: containerRange(settings),
     access: security.access,
+    ...(postgresClusters(settings.additions).length > 0 && { hasPostgresClusters: true }),
     admission: admission && {
       ...admission,
       ...(security.admissionScope === "stack" && { scope: "stack" as const }),
@@ -133,11 +136,13 @@ export function admits(settings: AdmissionSettings, image: string): boolean {
 function planAdmission(settings: AdmissionSettings, anyTag: readonly string[] = []): PlannedAdmission | undefined {
   const { images, platform } = settings;
   if (platform === "shared") return undefined;
-  const proxies = givenProxies(settings).filter((reference) => !hasDigest(reference));
+  const injected = [...givenProxies(settings), ...instanceImages(settings.additions)].filter(
+    (reference) => !hasDigest(reference),
+  );
   return {
     trusted: [...new Set([...trustedRepositories(settings), ...anyTag])],
     anyTag,
-    withoutDigest: [...new Set([...referencesWithoutDigest(images), ...proxies])].sort(),
+    withoutDigest: [...new Set([...referencesWithoutDigest(images), ...injected])].sort(),
   };
 }
 

@@ -4,8 +4,17 @@ import type { ChartObject } from "../objects/index.ts";
 import { list, type Problem, problemAt, valueAt } from "../util/index.ts";
 import { podVolumeName } from "../services/index.ts";
 import { type ClaimMount, type ClaimUser, claimUsers } from "./claim-users.ts";
-import { claimNameOf, type Consent, consentLine, type Loss, outdatedConsent, workloadNameOf } from "./data-consent.ts";
+import {
+  claimNameOf,
+  type Consent,
+  consentLine,
+  holdersOf,
+  type Loss,
+  outdatedConsent,
+  workloadNameOf,
+} from "./data-consent.ts";
 import { mountedVolumes, passwordChanges } from "./password-changes.ts";
+import { clusterNames, removedClusters } from "./removed-clusters.ts";
 
 /** A change after which a workload would not have its data. */
 export interface DataChange extends Problem {
@@ -96,8 +105,18 @@ export function dataChanges({ before, after, services, known, bound, rules }: Da
     }),
   );
   const { consent = {}, isRollback = false } = rules ?? {};
-  const outdated = isRollback ? [] : outdatedConsent(consent, old, next);
-  const changes = [...withConsent(ofVolumes, consent), ...ofPasswords, ...outdated];
+  const outdated = isRollback
+    ? []
+    : outdatedConsent(
+        consent,
+        [...holdersOf(old), ...clusterNames(before)],
+        [...holdersOf(next), ...clusterNames(after)],
+      );
+  const changes = [
+    ...withConsent([...ofVolumes, ...removedClusters(before, after)], consent),
+    ...ofPasswords,
+    ...outdated,
+  ];
   return [...new Map(changes.map((change) => [`${change.key} ${change.text}`, change])).values()];
 }
 

@@ -24,11 +24,11 @@ export function claimNameOf({ workload: { metadata } }: ClaimUser, { isTemplate,
 }
 
 /** The name for data that are on no claim, such as `apps/deployment/db`. */
-export const workloadNameOf = ({ workload: { kind, metadata } }: ClaimUser): string =>
+export const workloadNameOf = ({ workload: { kind, metadata } }: Pick<ClaimUser, "workload">): string =>
   `${metadata.namespace ?? ""}/${kind.toLowerCase()}/${metadata.name}`;
 
 /** Everything that has data of these containers, by the names of `Loss.from`. */
-const holdersOf = (users: readonly ClaimUser[]): string[] =>
+export const holdersOf = (users: readonly ClaimUser[]): string[] =>
   users.flatMap((user) => [
     ...user.mounts.map((mount) => claimNameOf(user, mount)),
     ...(user.data !== undefined && user.data.mount === undefined ? [workloadNameOf(user)] : []),
@@ -38,8 +38,7 @@ const holdersOf = (users: readonly ClaimUser[]): string[] =>
  * Consent for a claim that comes into use again, whose new data it would give up as well.
  * Consent for another directory is exempt, as its claim stays in use.
  */
-export function outdatedConsent(consent: Consent, old: readonly ClaimUser[], next: readonly ClaimUser[]): Problem[] {
-  const [before, after] = [holdersOf(old), holdersOf(next)];
+export function outdatedConsent(consent: Consent, before: readonly string[], after: readonly string[]): Problem[] {
   return Object.entries(consent)
     .filter(([from, to]) => !to.startsWith("/") && !to.startsWith(`${from}/`))
     .filter(([from]) => after.includes(from) && !before.includes(from))

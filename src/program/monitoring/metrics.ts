@@ -23,12 +23,13 @@ import { prometheusProblems, sizing, sizingText, withSampleLimits } from "../../
 import {
   databaseRules,
   ingressBackends,
+  postgresClusterRules,
   quietRelabelling,
   serviceRules,
   withRelease,
   workloadRules,
 } from "../../plan/monitoring/rules/index.ts";
-import { mapValues } from "../../plan/util/index.ts";
+import { mapValues, withoutKeys } from "../../plan/util/index.ts";
 import { stackUrls } from "../../plan/urls/index.ts";
 import { podHosts } from "../../plan/services/index.ts";
 import { stackWorkloads } from "../../plan/workloads/index.ts";
@@ -38,6 +39,7 @@ import { partArgs } from "./part-args.ts";
 import { isConcise } from "../../system/progress.ts";
 import { withFederation } from "./federation.ts";
 import { tenantLabel } from "../../plan/platform/index.ts";
+import { postgresClusters } from "../../plan/manifests/index.ts";
 
 /** Creates the metrics components. */
 export function createMetrics(context: StackContext, platform: Platform): void {
@@ -93,10 +95,13 @@ function createPrometheus(context: StackContext, platform: Platform): void {
 /** The rule files: those of data/rules, the user's, and generated ones. */
 export function rulesOf(config: StackContext["config"], jobs: readonly ScrapeJob[]): Readonly<Record<string, string>> {
   const { prometheus, alertmanager } = config.monitoring;
+  const clusters = postgresClusters(config.additions);
+  const files = alertRules(prometheus.rules, prometheus, config.exporters !== undefined);
   return {
-    ...mapValues(alertRules(prometheus.rules, prometheus, config.exporters !== undefined), (text, name) =>
+    ...mapValues(clusters.length > 0 ? files : withoutKeys(files, "postgres-clusters"), (text, name) =>
       withRelease(name, text),
     ),
+    ...(clusters.length > 0 && { "configured-postgres-clusters": postgresClusterRules(clusters) }),
     ...(config.exporters && { "configured-databases": databaseRules(config.exporters.databases) }),
     "configured-jobs": jobRules(stackWorkloads(config)),
     "configured-care": etcdJobRules(config.controlPlane),

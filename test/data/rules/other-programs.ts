@@ -26,6 +26,10 @@ export const otherPrograms = {
   },
   istio: { selectors: /^(citadel|envoy)_|^up\{job="istiod"/, checkedBy: "test/soak/mesh/mesh-stack.test.ts" },
   "cert-manager": { selectors: /^certmanager_/, checkedBy: "test/soak/servers/rented-servers.test.ts" },
+  "cloudnative-pg": {
+    selectors: /^(cnpg|barman_cloud|quorum:postgres_cluster)_/,
+    checkedBy: "test/soak/servers/cloudnative-pg.test.ts",
+  },
   loki: { selectors: /^loki_|^up\{job="loki"/, reason: "its image cannot be built here" },
   "ingress-nginx": {
     selectors: /^nginx_ingress_/,

@@ -50,7 +50,8 @@ export function parseDrainBlockers(nodes: readonly string[], output: string): Dr
   });
   const blocked = rows.flatMap((row) => {
     const { node = "", reason = "" } = /^blocked (?<node>\S+) (?<reason>.*)$/.exec(row)?.groups ?? {};
-    return node === "" ? [] : [{ node, reason }];
+    const [, pod, namespace] = /pods\/"([^"]+)" -n "([^"]+)"/.exec(reason) ?? [];
+    return node === "" || rows.includes(`switches ${namespace} ${pod}`) ? [] : [{ node, reason }];
   });
   return { volumes, blocked };
 }

@@ -15,6 +15,8 @@ const workloadRules = [
   "configured-databases",
   "database-exporters",
   "site-checks",
+  "configured-postgres-clusters",
+  "postgres-clusters",
 ];
 /** Series of data/rules/workloads.yaml that they and the dashboards need. Alerts on pods are usually part of the cluster's Prometheus. */
 const neededSeries = /^(pod:workload:info|container:(cpu|memory)_)/;

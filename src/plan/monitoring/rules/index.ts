@@ -12,7 +12,7 @@ export { alertmanagerCredentials, credentialsDirectory } from "./alertmanager-cr
 export { clusterTlsConfig, clusterTlsFile } from "./alertmanager-tls.ts";
 export { availabilityWarnings } from "./availability.ts";
 export { changedRules, ruleChangeProblems, type RuleChanges } from "./custom-rules.ts";
-export { databaseRules } from "./database-rules.ts";
+export { databaseRules, postgresClusterRules } from "./database-rules.ts";
 export { ingressBackends } from "./ingress-backends.ts";
 export { quietRelabelling } from "./quiet-workloads.ts";
 export { ruleFileOf } from "./prometheus-rule.ts";

@@ -1,6 +1,6 @@
-import type { ServiceSpec } from "../../manifests/index.ts";
+import { instancePorts, postgresClusters, type ServiceSpec } from "../../manifests/index.ts";
 import { podJob, type ScrapeJob } from "./scrape-job.ts";
-import type { ChartObject } from "../../objects/index.ts";
+import { type ChartObject, instancesOf, postgresClusterLabel } from "../../objects/index.ts";
 import { manifestLabel, type ManifestSources, type Labels, objectsOf, podsOf } from "../../calls/index.ts";
 
 /** Pods of a manifest or chart that are annotated for scraping. */
@@ -24,7 +24,7 @@ const metricsPorts = ["metrics", "http-metrics", "prometheus"];
 /** Their pods end before they can be scraped. */
 const passing = ["Job", "CronJob"];
 
-/** Pods that request scraping, by their own annotations or by their Service's. */
+/** Pods that request scraping, by their own annotations or by their Service's, and the instances of CloudNativePG. */
 export function scrapedPods(sources: ManifestSources): ScrapedPods[] {
   return Object.entries(sources).flatMap(([addition, item]) => {
     const found = objectsOf(item)
@@ -33,7 +33,17 @@ export function scrapedPods(sources: ManifestSources): ScrapedPods[] {
       .map(({ name, ...target }) => ({ ...target, addition, namespace: item.namespace, job: `${addition}-${name}` }));
     // A Service and its pods may both be annotated.
     const byPods = new Map(found.map((target) => [JSON.stringify([target.labels, target.port]), target]));
-    return [...byPods.values()];
+    const instances = postgresClusters({ item })
+      .filter((cluster) => instancesOf(cluster).desired > 0)
+      .map(({ metadata: { name, namespace = "" } }) => ({
+        job: `${addition}-${name}-instances`,
+        addition,
+        namespace,
+        labels: { [postgresClusterLabel]: name, "cnpg.io/podRole": "instance" },
+        port: instancePorts.metrics,
+        path: "/metrics",
+      }));
+    return [...byPods.values(), ...instances];
   });
 }
 

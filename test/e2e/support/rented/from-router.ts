@@ -18,7 +18,7 @@ async function started(...command: string[]) {
 }
 
 /** What a program on the router prints during some work. */
-async function during(work: () => Promise<unknown>, ...command: string[]): Promise<string> {
+export async function during(work: () => Promise<unknown>, ...command: string[]): Promise<string> {
   const { ended, stop } = await started(...command);
   await work().finally(stop);
   return ended;

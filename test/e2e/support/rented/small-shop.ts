@@ -70,12 +70,12 @@ EXPOSE 8080
 CMD ["node", "web.js"]
 `,
   "app/web.js": web("first"),
-  "app/query.js": `const pool = new (require("pg").Pool)({ connectionString: process.env.DATABASE_URL, connectionTimeoutMillis: 3000 });
+  "app/query.js": `const pool = new (require("pg").Pool)({ connectionString: process.env.DATABASE_URL, connectionTimeoutMillis: 3000, query_timeout: 10000 });
 pool.on("error", (error) => console.error(error.message));
 module.exports = async (text) => (await pool.query(text)).rows?.[0];
 `,
   "app/worker.js": `const query = require("./query.js");
-const work = "CREATE TABLE IF NOT EXISTS orders (id serial, shipped timestamp); UPDATE orders SET shipped = now() WHERE shipped IS NULL";
+const work = "CREATE TABLE IF NOT EXISTS orders (id serial PRIMARY KEY, shipped timestamp); UPDATE orders SET shipped = now() WHERE shipped IS NULL";
 setInterval(() => query(work).catch((error) => console.error(error.message)), 1000);
 process.on("SIGTERM", () => process.exit());
 `,
