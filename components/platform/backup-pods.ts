@@ -181,6 +181,7 @@ function environment(
     SNAPSHOT: "latest",
     SOURCES: "",
     OVERWRITE: "no",
+    VERIFIED: "",
     REPLACE: "no",
     FIRST_BACKUP: "no",
     HOST_TAG: claim,
@@ -191,6 +192,7 @@ function environment(
     KEEP_WEEKLY: String(keep.weekly),
     KEEP_MONTHLY: String(keep.monthly),
     RESTIC_PASSWORD_FILE: `${settingsPath}/password`,
+    PROGRESS_SECONDS: "10",
     TMPDIR: "/tmp",
     ...(args.caCertificate === undefined ? {} : { CA_CERTIFICATE: `${settingsPath}/ca.crt` }),
   };

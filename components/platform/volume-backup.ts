@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import {
+  backupOfLabel,
   type ClaimBackup,
   claimRepository,
   databaseScript,
@@ -167,6 +168,6 @@ function jobMetadata(
   { job, app }: Pick<Drill, "job" | "app">,
   namespace: pulumi.Input<string>,
 ) {
-  const labels = { app, "quorum.dev/job": job, "quorum.dev/backup-of": service, "quorum.dev/volume": volume };
+  const labels = { app, "quorum.dev/job": job, [backupOfLabel]: service, "quorum.dev/volume": volume };
   return { name: job, namespace, labels };
 }

@@ -260,6 +260,12 @@ is_readable() {
   [ -z "$2" ] || restic dump --no-lock --tag "secrets,secrets=$2" latest secrets >/dev/null
 }
 
+## A command runs this before it stops the service, and gives the snapshot's ID to the restore as VERIFIED.
+verify_chosen() {
+  is_readable "$(field "$chosen" id)" "$(tag "$chosen" secrets)" ||
+    fail @untouched@ "snapshot $(field "$chosen" short_id) cannot be read completely, so nothing is replaced: choose another with --snapshot ID (npx quorum backup list $VOLUME_TAG), or restore its readable files into an empty claim with --into CLAIM"
+}
+
 ## Saves the volume's content, also that of an incomplete restore, as a service may have written to it since. restic reuses the data that
 ## the repository has, damaged or not, so the new snapshot is read too.
 save_before_restore() {
@@ -296,8 +302,7 @@ restore() {
   [ -e "$marker" ] || [ -z "$(content)" ] || [ "$OVERWRITE" = yes ] ||
     fail @untouched@ "the volume is not empty ($(content | head -n 5 | tr '\n' ' ')…): --overwrite backs it up as before-restore, then replaces it"
   # An empty volume has nothing to lose, and gets the readable files of a damaged snapshot.
-  [ -z "$(content)" ] || is_readable "$(field "$chosen" id)" "$(tag "$chosen" secrets)" ||
-    fail @untouched@ "snapshot $(field "$chosen" short_id) cannot be read completely, so nothing is replaced: choose another with --snapshot ID (npx quorum backup list $VOLUME_TAG), or restore its readable files into an empty claim with --into CLAIM"
+  [ -z "$(content)" ] || [ "${VERIFIED:-}" = "$(field "$chosen" id)" ] || verify_chosen
   source=$RESTIC_REPOSITORY
   RESTIC_REPOSITORY=$target
   [ "$source" = "$target" ] || list_snapshots || create_repository
@@ -375,8 +380,12 @@ load_database() {
 
 [ "${1:-}" = copy_restic ] || ls -A "$data" >/dev/null || fail @untouched@ "the volume cannot be read as the user $(id -u): set the key user of the service to the owner of its files"
 case ${1:-$MODE} in
+  backup | restore | drill | check | verify | prepare_database | load_database) [ -z "${PROGRESS_SECONDS:-}" ] || report_progress "${1:-}" & ;;
+esac
+case ${1:-$MODE} in
   backup) backup; [ -z "$lost" ] || fail 1 "the backups continue in a new repository" ;;
   identify) open_repository; identify_volume ;;
+  verify) open_source; choose_snapshot; verify_chosen; report null ;;
   restore | drill) restore ;;
   copy_restic) copy_restic ;;
   prepare_database) copy_restic; restore ;;

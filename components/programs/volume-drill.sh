@@ -21,12 +21,6 @@ free_on_exit() {
   trap 'exit 143' TERM INT
 }
 
-kill_tree() {
-  kill -STOP "$1" 2>/dev/null || return 0
-  grep -ls "^PPid:[[:space:]]*$1\$" /proc/[0-9]*/status | while IFS=/ read -r _ _ child _; do kill_tree "$child"; done
-  kill -KILL "$1" 2>/dev/null || true
-}
-
 ## Compares the chosen snapshot with the room before anything is written. If it does not fit, the file `shortage` has the reason.
 measure() {
   rm -f "$work/shortage" "$work/shared"

@@ -7,7 +7,7 @@ import { hasEnded, servingKinds, specOf, statusOf, trueCondition } from "../../e
 import { hasSucceeded, readinessOf } from "../../engine/kubernetes/readiness.ts";
 import { runningPodOf, selects } from "../../engine/kubernetes/workload-pods.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
-import { unfinishedRestoreLines } from "../../plan/workloads/index.ts";
+import { unfinishedClaims, unfinishedRestoreLines } from "../../plan/workloads/index.ts";
 import { mapLimited } from "../../system/concurrency.ts";
 import { allKinds, belongsTo, type LiveMember, type Member, readMembers } from "../../operations/pods/live-app.ts";
 import { editedPaths } from "../../engine/inventory/kubectl-fields.ts";
@@ -17,6 +17,8 @@ import { downNodes, strandedLines } from "./down-nodes.ts";
 import { readRoutes } from "../../engine/diagnosis/routes.ts";
 import { isPostgresCluster } from "../../plan/objects/index.ts";
 import { postgresRow, readPostgresClusters } from "./postgres-status.ts";
+import { restoreJobName } from "../../plan/platform/index.ts";
+import { getOne } from "../../engine/kubernetes/read-objects.ts";
 
 /** A row of `status`, and an item of its JSON. */
 export interface WorkloadStatus {
@@ -98,7 +100,7 @@ export async function readStatus(
       const route = index === 0 ? routes.find((each) => each.name === member.route?.name) : undefined;
       const warnings = [...databases, ...(route?.faults ?? [])];
       const title = kind === "entry" ? `${name}/${workload.metadata.name}` : subject.name;
-      const row = rowOf(workload, pods, diagnosis);
+      const row = rowOf(workload, pods, diagnosis, await restoreLines(kubectl, workload));
       const stranded = ["ready", "paused", "done"].includes(row.state)
         ? []
         : strandedLines(
@@ -166,10 +168,26 @@ function absent({ name, kind, workloads, isScheduled }: LiveMember & OutlinedMem
   return [{ ...row, state: "missing", problems: [`${name} is not deployed; run npx quorum up`] }];
 }
 
+/** The Job of a restore outlives a command that was interrupted, but only a command starts the workload again. */
+async function restoreLines(kubectl: StatusSettings["kubectl"], workload: KubeObject): Promise<string[]> {
+  const jobs = await Promise.all(
+    Object.entries(unfinishedClaims(workload) ?? {}).map(async ([claim, [command]]) =>
+      command === "backup"
+        ? getOne(kubectl, "job", workload.metadata.namespace ?? "", restoreJobName(claim))
+        : undefined,
+    ),
+  );
+  return unfinishedRestoreLines(
+    workload,
+    jobs.length > 0 && jobs.every((job) => job !== undefined && hasSucceeded(job)),
+  );
+}
+
 function rowOf(
   workload: KubeObject,
   all: readonly KubeObject[],
   diagnosis: Diagnosis | undefined,
+  unfinished: readonly string[],
 ): Omit<WorkloadStatus, "name" | "kind"> {
   const pods = all.filter((pod) => selects(workload, pod) && pod.metadata.deletionTimestamp === undefined);
   const containers = pods.flatMap((pod) => statusOf(pod).containerStatuses ?? []);
@@ -186,7 +204,6 @@ function rowOf(
   const { readyReplicas, numberAvailable, desiredNumberScheduled } = statusOf(workload);
   const ready = readyReplicas ?? numberAvailable ?? 0;
   const desired = specOf(workload).replicas ?? desiredNumberScheduled ?? 0;
-  const unfinished = unfinishedRestoreLines(workload);
   if (unfinished.length > 0) return { ready, desired, ...common, state: "restoring", problems: unfinished };
   const isPaused = specOf(workload).replicas === 0;
   const state = isPaused ? "paused" : readinessOf(workload).ready ? "ready" : ready < desired ? "starting" : "updating";

@@ -38,6 +38,8 @@ export interface DiagnosisSettings {
   readonly pods: readonly KubeObject[];
   /** @default none */
   readonly services?: ServiceNamespaces | undefined;
+  /** @default what the labels of its pods say */
+  readonly subject?: Subject;
   /** Start of the rollout, in milliseconds since the epoch. @default none is in progress */
   readonly since?: number;
   /** Whether to look for blocked connections of a ready pod too, which starts a process in it. @default false */
@@ -55,7 +57,7 @@ const podsToExamine = 2;
 export async function diagnose(workload: KubeObject, settings: DiagnosisSettings): Promise<Diagnosis | undefined> {
   if (hasSucceeded(workload)) return undefined;
   const { evidence, services = new Map(), since = Infinity, checksConnections = false } = settings;
-  const subject = subjectOf(workload, services);
+  const subject = settings.subject ?? subjectOf(workload, services);
   const own = podsOf(workload, settings.pods).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   const isReady = readinessOf(workload).ready;
   const live = own.filter((pod) => !hasEnded(pod));

@@ -76,7 +76,7 @@ export async function guardData(kubectl: Kubectl, change: GuardedChange): Promis
 
 /** @throws ExitError if an unfinished restore keeps one of these workloads stopped */
 export function refuseUnfinishedRestores(workloads: readonly KubeObject[]): void {
-  const lines = workloads.flatMap(unfinishedRestoreLines);
+  const lines = workloads.flatMap((workload) => unfinishedRestoreLines(workload));
   if (lines.length > 0) throw new ExitError(`no object was changed: ${lines.join("\n")}`, refusedExitCode);
 }
 

@@ -14,16 +14,18 @@ import { getOne } from "../../engine/kubernetes/read-objects.ts";
 import { inTemporaryDirectory } from "../../system/files.ts";
 import { archiveSource, describedFile, openArchive, refuseDamaged } from "./etcd-archive.ts";
 import { runningPod, waitForJob } from "../jobs/job-end.ts";
-import { printJson, printLine } from "../../system/output.ts";
+import { printJson, printLine, printToStderr } from "../../system/output.ts";
 import { jobFromCronJob } from "../jobs/job-runs.ts";
-import { uniqueName } from "./volume-jobs.ts";
+import { requestAnnotation, requestOf, uniqueName } from "./volume-jobs.ts";
 import type { StackArguments } from "../stack/run.ts";
+import { isActive, runsOf, titleOf } from "../jobs/live-runs.ts";
+import { removeIfStuck } from "./start-task.ts";
 
 /** Context of the etcd backup commands. */
 export interface EtcdBackupRun {
   readonly config: Config;
   readonly kubectl: Kubectl;
-  readonly options: Pick<StackArguments, "timeoutSeconds"> & { readonly json: boolean };
+  readonly options: Pick<StackArguments, "timeoutSeconds" | "hasTimeout"> & { readonly json: boolean };
 }
 
 /** Generates a key pair: writes the private key to a file, and the public key to standard output. */
@@ -95,7 +97,7 @@ function archiveOf(line: string): object[] {
 }
 
 async function report({ kubectl, options }: EtcdBackupRun, job: KubeObject): Promise<number> {
-  const { succeeded, lines } = await waitForJob(kubectl, job, options);
+  const { succeeded, lines } = await waitForJob(kubectl, job, { ...options, log: printToStderr });
   for (const line of lines) printLine(line);
   if (!succeeded) printLine(`Job ${job.metadata.namespace ?? ""}/${job.metadata.name} failed`);
   return succeeded ? 0 : 1;
@@ -137,7 +139,7 @@ async function newest(run: EtcdBackupRun): Promise<string> {
   return name;
 }
 
-/** Starts a Job from a task's CronJob, optionally with other arguments. */
+/** Starts a Job from a task's CronJob, optionally with other arguments. Without any, it follows an active Job of the same command. */
 async function startJob(
   { config, kubectl }: EtcdBackupRun,
   task: EtcdJobName,
@@ -150,7 +152,15 @@ async function startJob(
   const found = await getOne(kubectl, "cronjob", namespace, cronJob);
   if (found === undefined)
     throw new Error(`CronJob ${namespace}/${cronJob} does not exist in the cluster; create it with npx quorum up`);
-  const job = jobFromCronJob(found, { name: uniqueName(cronJob) }, (spec) => ({
+  const request = JSON.stringify({ task, args });
+  const active = args.length > 0 ? [] : (await runsOf(kubectl, namespace, cronJob)).filter(isActive);
+  const same = active.find((other) => requestOf(other) === request);
+  if (same !== undefined && !(await removeIfStuck(kubectl, same, { log: printToStderr }))) {
+    printToStderr(`following Job ${titleOf(same)}, which is already running`);
+    return same;
+  }
+  const metadata = { name: uniqueName(cronJob), annotations: { [requestAnnotation]: request } };
+  const job = jobFromCronJob(found, metadata, (spec) => ({
     ...spec,
     containers: spec.containers.map((each) => ({ ...each, command: [...(each.command ?? []), ...args] })),
   }));

@@ -6,7 +6,7 @@ import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { withoutKeys } from "../../plan/util/index.ts";
 import { pause } from "../../system/process.ts";
 import { namesClaim } from "./stopped-workload.ts";
-import { restoreJobName } from "./volume-jobs.ts";
+import { restoreJobName } from "../../plan/platform/index.ts";
 
 /**
  * Annotation of a PersistentVolume that is lost with its host: the manifest of the claim that takes the place of its own. The volume stays

@@ -21,6 +21,7 @@ import {
   type UnfinishedClaims,
   unfinishedClaims,
 } from "../../plan/workloads/index.ts";
+import { backupOfLabel } from "../../plan/platform/index.ts";
 
 /** A workload whose pods are stopped while its volumes change. */
 export interface StoppedWorkload {
@@ -38,6 +39,8 @@ export interface WorkloadRun {
   readonly kubectl: Pick<Kubectl, "call">;
   readonly namespace: string;
   readonly timeoutSeconds: number;
+  /** Whether the timeout also applies while a backup reads a claim. @default false */
+  readonly hasTimeout?: boolean | undefined;
 }
 
 /** A command that replaces the data of claims. */
@@ -186,13 +189,21 @@ export async function scaleBack(
 
 /** A claim has one writer at a time: waits for pods that still mount it. */
 export async function waitUntilUnused(
-  { kubectl, namespace, timeoutSeconds }: WorkloadRun,
+  { kubectl, namespace, timeoutSeconds, hasTimeout }: WorkloadRun,
   claim: string,
 ): Promise<void> {
-  const ends = performance.now() + timeoutSeconds * 1000;
+  let ends = performance.now() + timeoutSeconds * 1000;
+  let awaited: string | undefined;
   for (;;) {
     const users = (await getMany(kubectl, "pods", namespace)).filter((pod) => usesClaim(pod, claim));
     if (users.length === 0) return;
+    const backup = users.find(isRunningBackup)?.metadata.labels?.["batch.kubernetes.io/job-name"];
+    if (backup !== undefined && backup !== awaited)
+      printLine(
+        `waiting for Job ${backup}, which uses claim ${claim}; to end it now, run kubectl delete job ${backup} -n ${namespace}`,
+      );
+    if (backup !== undefined && hasTimeout !== true) ends = performance.now() + timeoutSeconds * 1000;
+    awaited = backup;
     if (performance.now() > ends) {
       const names = users.map(({ metadata }) => metadata.name).join(", ");
       throw new Error(
@@ -202,6 +213,11 @@ export async function waitUntilUnused(
     await pause(500);
   }
 }
+
+const isRunningBackup = (pod: KubeObject): boolean =>
+  pod.metadata.labels?.[backupOfLabel] !== undefined &&
+  pod.metadata.deletionTimestamp === undefined &&
+  statusOf(pod).phase === "Running";
 
 /** An unscheduled pod has not mounted anything: for example, a backup that waits for the service's pod. */
 function usesClaim(pod: KubeObject, claim: string): boolean {

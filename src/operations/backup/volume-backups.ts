@@ -5,9 +5,9 @@ import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { specOf, statusOf } from "../../engine/kubernetes/live-fields.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
-import { printJson, printLine } from "../../system/output.ts";
+import { type Log, printJson, printLine, printToStderr } from "../../system/output.ts";
 import {
-  ownedBy,
+  requestOf,
   uniqueName,
   volumeJob,
   type VolumeJobEnd,
@@ -16,6 +16,10 @@ import {
 } from "./volume-jobs.ts";
 import { parseJson } from "../../plan/util/index.ts";
 import type { Flags, StackArguments } from "../stack/run.ts";
+import type { WaitOptions } from "../jobs/job-end.ts";
+import { createJob } from "../jobs/live-runs.ts";
+import { hasFirstDrillFailed, runDrill } from "./drill-runs.ts";
+import { activeRuns, startTask } from "./start-task.ts";
 
 /** Context of the backup commands. */
 export interface BackupRun {
@@ -84,8 +88,8 @@ export async function listBackups({ backups, kubectl, config, options }: BackupR
   for (const each of backups) {
     const drill = drillOf(each, config.backup?.drill);
     const jobs = [
-      { task: "backup", name: each.job },
-      ...(drill === undefined || drill.suspended ? [] : [{ task: "drill", name: drill.job }]),
+      { task: "backup" as const, name: each.job },
+      ...(drill === undefined || drill.suspended ? [] : [{ task: "drill" as const, name: drill.job }]),
     ];
     for (const { task, name } of jobs) {
       const cronJob = await getOne(kubectl, "cronjob", namespaceOf(config, each), name);
@@ -93,7 +97,14 @@ export async function listBackups({ backups, kubectl, config, options }: BackupR
         volume: nameOf(each),
         task,
         cronJob: name,
-        status: cronJob === undefined ? null : runsOf(cronJob, now),
+        status:
+          cronJob === undefined
+            ? null
+            : {
+                ...runsOf(cronJob, now),
+                running: (await activeRuns(kubectl, cronJob, task)).length > 0,
+                firstDrillFailed: await hasFirstDrillFailed(kubectl, cronJob),
+              },
       });
     }
   }
@@ -105,7 +116,9 @@ export async function listBackups({ backups, kubectl, config, options }: BackupR
           ? `does not exist yet: npx quorum up creates CronJob ${cronJob}`
           : `last success ${status.lastSuccess ?? "never"}  last run ${status.lastRun ?? "never"}  schedule ${status.schedule} ${status.timeZone}`;
       const overdue = status?.overdue === true ? "  OVERDUE: see docs/runbooks/volume-backup.md" : "";
-      printLine(`${volume}${task === "drill" ? " (drill)" : ""}  ${text}${overdue}`);
+      const running = status?.running === true ? "  running now" : "";
+      const failed = status?.firstDrillFailed === true ? `  FAILED: npx quorum backup drill ${volume} shows why` : "";
+      printLine(`${volume}${task === "drill" ? " (drill)" : ""}  ${text}${running}${failed}${overdue}`);
     }
   return found.every(({ status }) => status?.overdue === false) ? 0 : 1;
 }
@@ -135,41 +148,57 @@ export async function printSnapshots(run: BackupRun): Promise<number> {
 
 type Task = Pick<VolumeJobRequest, "mode" | "replace" | "isFirst" | "snapshot">;
 
-/** Runs a Job for a claim, and waits for its end. */
-export async function runTask(
-  run: Cluster & Pick<BackupRun, "options">,
-  each: VolumeBackupPlan,
-  task: Task,
-): Promise<VolumeJobEnd> {
+interface TaskRun extends Pick<BackupRun, "config" | "kubectl" | "options"> {
+  /** Gets the progress. @default standard error */
+  readonly log?: Log | undefined;
+  /** Gets the Job of a backup once that exists. */
+  readonly onStart?: ((job: KubeObject) => Promise<void>) | undefined;
+}
+
+/** How a command waits for the Jobs of a claim, from now on. */
+export function waitOptionsOf({ options, log = printToStderr }: TaskRun, name: string): WaitOptions {
+  const { timeoutSeconds, hasTimeout } = options;
+  return { timeoutSeconds, hasTimeout, since: performance.now(), log: (line) => log(`${name}: ${line}`) };
+}
+
+/**
+ * Runs a Job for a claim, and waits for its end. It follows an active Job with the same request instead. Another backup, such as a
+ * scheduled one, lacks the writes since its start, so the new one waits for it.
+ */
+export async function runTask(run: TaskRun, each: VolumeBackupPlan, task: Task): Promise<VolumeJobEnd> {
   const { kubectl, config, options } = run;
-  const drill = drillOf(each, config.backup?.drill);
-  if (task.mode === "drill" && drill === undefined)
-    throw new Error(`${nameOf(each)} has no drill; set quorum:backup.drill.enabled to true, and run npx quorum up`);
-  const cronJob = await cronJobOf(run, each, task.mode === "drill" ? drill?.job : each.job);
+  const waiting = waitOptionsOf(run, nameOf(each));
   const sources = options.from === undefined ? undefined : sourcesOf(options.from, each, options.stack);
-  const start = async (request: Omit<VolumeJobRequest, "name">) => {
-    const job = volumeJob(cronJob, { ...request, sources, name: uniqueName(cronJob.metadata.name) });
-    await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(job) });
-    return { job, end: await waitForVolumeJob(kubectl, job, options) };
+  const jobOf = (template: KubeObject, request: Omit<VolumeJobRequest, "name">): KubeObject =>
+    volumeJob(template, { ...request, sources, name: uniqueName(template.metadata.name) });
+  const cronJob = await cronJobOf(run, each);
+  if (task.mode === "drill") {
+    const drill = drillOf(each, config.backup?.drill);
+    if (drill === undefined)
+      throw new Error(`${nameOf(each)} has no drill; set quorum:backup.drill.enabled to true, and run npx quorum up`);
+    const drills = await cronJobOf(run, each, drill.job);
+    return runDrill(kubectl, { backups: cronJob, cronJob: drills, job: jobOf(drills, task) }, waiting);
+  }
+  const start = async (request: Omit<VolumeJobRequest, "name">): Promise<VolumeJobEnd> => {
+    const { mode } = request;
+    const job = jobOf(cronJob, request);
+    // An earlier first backup has other settings.
+    const canJoin = (other: KubeObject): boolean => task.isFirst !== true && requestOf(other) === requestOf(job);
+    const started = ["backup", "check", "verify"].includes(mode)
+      ? await startTask(kubectl, { cronJob, mode, job, canJoin }, waiting)
+      : await createJob(kubectl, job);
+    if (mode === "backup") await run.onStart?.(started);
+    return waitForVolumeJob(kubectl, started, waiting);
   };
   const claim =
     task.mode === "backup" ? await getOne(kubectl, "pvc", namespaceOf(config, each), each.claim) : undefined;
   const claimCreated = claim?.metadata["creationTimestamp"] as string | undefined;
   const isShared = !String(specOf(claim)["accessModes"]).includes("ReadWriteOncePod");
   if (claim !== undefined && isShared && config.backup?.clone === true && each.dump === undefined) {
-    const { end } = await start({ ...task, mode: "identify", claimCreated, into: each.claim, beside: each.beside });
+    const end = await start({ ...task, mode: "identify", claimCreated, into: each.claim, beside: each.beside });
     if (!end.succeeded) return end;
   }
-  const { job, end } = await start({ ...task, claimCreated });
-  if (task.mode === "drill") {
-    // Only now, as the CronJob deletes a finished Job at once, with its log and its scratch volume.
-    const patch = JSON.stringify({ metadata: ownedBy(cronJob) });
-    const args = ["job", job.metadata.name, "-n", namespaceOf(config, each)];
-    await kubectl.call(
-      end.succeeded ? ["patch", ...args, "--type=merge", "-p", patch] : ["delete", ...args, "--ignore-not-found"],
-    );
-  }
-  return end;
+  return start({ ...task, claimCreated });
 }
 
 /** Runs one Job for each claim, and prints their logs. Drills run one after another, and all other Jobs in parallel. */

@@ -15,20 +15,23 @@ import {
 import { parseJson, withoutKeys } from "../../plan/util/index.ts";
 import { type JobEnd, lastPodOf, waitForJob, type WaitOptions } from "../jobs/job-end.ts";
 import { jobFromCronJob } from "../jobs/job-runs.ts";
+import { isProgressLine } from "../jobs/job-progress.ts";
 
 type Container = LivePodSpec["containers"][number];
 type Volume = NonNullable<LivePodSpec["volumes"]>[number];
 
 /** The task of a Job that is created from the CronJob of a backup or a drill. */
 export interface VolumeJobRequest {
-  /** `identify` gives a claim its ID, which a backup of a clone cannot. */
-  readonly mode: "backup" | "identify" | "restore" | "drill" | "check" | "list" | "list_json" | "hold";
+  /** `identify` gives a claim its ID, which a backup of a clone cannot. `verify` reads all of a snapshot. */
+  readonly mode: "backup" | "identify" | "verify" | "restore" | "drill" | "check" | "list" | "list_json" | "hold";
   readonly name: string;
   /** @default latest */
   readonly snapshot?: string | undefined;
   /** Names of other repositories, of which the one with the latest backup is read. @default the claim's own */
   readonly sources?: readonly string[] | undefined;
   readonly overwrite?: boolean | undefined;
+  /** ID of a snapshot that `verify` has just read, so that a restore need not. @default none */
+  readonly verified?: string | undefined;
   /** Whether a backup continues the repository of another volume. @default false */
   readonly replace?: boolean | undefined;
   /** Whether the settings of a backup are new, so that its repository may not exist yet. @default false */
@@ -47,6 +50,8 @@ export interface VolumeJobRequest {
 
 /** What a restore's pod reports in its termination message. */
 export interface RestoreReport {
+  /** ID of the snapshot. */
+  readonly snapshot: string;
   /** Of the snapshot. */
   readonly time: string;
   readonly repository: string;
@@ -57,13 +62,10 @@ export interface RestoreReport {
 }
 
 /** Annotation with the request that a Job was created for. */
-const requestAnnotation = "quorum.dev/request";
+export const requestAnnotation = "quorum.dev/request";
 
 /** Name of a manual run. */
 export const uniqueName = (cronJob: string): string => boundedName(`${cronJob}-${Date.now().toString(36)}`, 63);
-
-/** A claim has one restore at a time, which a later run finds by this name. */
-export const restoreJobName = (claim: string): string => boundedName(`restore-${claim}`, 63);
 
 /** A Job that its CronJob owns counts towards that one's last successful time, and so towards its alerts. */
 export function ownedBy({ metadata }: KubeObject): { readonly ownerReferences: readonly object[] } {
@@ -87,6 +89,7 @@ export function volumeJob(cronJob: KubeObject, request: VolumeJobRequest): KubeO
     SNAPSHOT: snapshot ?? "latest",
     SOURCES: sources.join(" "),
     OVERWRITE: overwrite === true ? "yes" : "no",
+    VERIFIED: request.verified ?? "",
     CLAIM_CREATED: request.claimCreated ?? "",
     ...(mode === "identify" && { WRITABLE_PATH: backupMountPath }),
     REPLACE: replace === true ? "yes" : "no",
@@ -95,7 +98,7 @@ export function volumeJob(cronJob: KubeObject, request: VolumeJobRequest): KubeO
   const others = request.inPlace === true ? (annotationsOf(cronJob)[dataVolumesAnnotation] ?? "[]") : "[]";
   const job = jobFromCronJob(cronJob, metadata, (spec) => {
     // An earlier release's script would ignore it, and restore other data.
-    if (sources.length > 0 && !spec.containers.some(({ env = [] }) => env.some((item) => item.name === "SOURCES")))
+    if (sources.length > 0 && !knowsVariable(cronJob, "SOURCES"))
       throw new Error(`--from needs the current CronJob ${cronJob.metadata.name}; update it with npx quorum up`);
     return withVolume(
       withEnvironment(spec, environment),
@@ -107,16 +110,26 @@ export function volumeJob(cronJob: KubeObject, request: VolumeJobRequest): KubeO
   // With the label of its template, a restore would have to wait for any drill on its node.
   const template = templateOf(job);
   const labels = withoutKeys(template.metadata?.labels ?? {}, drillLabel);
-  return { ...job, spec: { ...specOf(job), template: { ...template, metadata: { ...template.metadata, labels } } } };
+  // However late a restore is resumed, its Job shows that the data is there.
+  const spec = request.inPlace === true ? withoutKeys(specOf(job), "ttlSecondsAfterFinished") : specOf(job);
+  return { ...job, spec: { ...spec, template: { ...template, metadata: { ...template.metadata, labels } } } };
 }
 
-export function requestText({ mode, snapshot, overwrite, into, sources }: VolumeJobRequest): string {
+/** Whether the release that has deployed a CronJob has a script that reads this variable. */
+export function knowsVariable(cronJob: KubeObject, variable: string): boolean {
+  const { containers = [] } = templateOf(specOf(cronJob).jobTemplate as KubeObject).spec ?? {};
+  return containers.some(({ env = [] }) => env.some(({ name }) => name === variable));
+}
+
+export function requestText({ mode, snapshot, overwrite, into, sources, replace, isFirst }: VolumeJobRequest): string {
   return JSON.stringify({
     mode,
     snapshot: snapshot ?? "latest",
     overwrite: overwrite ?? false,
     into: into ?? "",
     sources,
+    ...(replace === true && { replace }),
+    ...(isFirst === true && { isFirst }),
   });
 }
 
@@ -186,7 +199,9 @@ export async function waitForVolumeJob(kubectl: Kubectl, job: KubeObject, option
     const { initContainerStatuses = [], containerStatuses = [] } = statusOf(pod);
     const log = async (container: string, ...flags: string[]) => {
       const args = ["logs", pod?.metadata.name ?? "", "-n", namespace, "-c", container, ...flags];
-      return (await kubectl.call(args).catch(() => "")).split("\n").filter((line) => line !== "");
+      return (await kubectl.call(args).catch(() => ""))
+        .split("\n")
+        .filter((line) => line !== "" && !isProgressLine(line));
     };
     const server = initContainerStatuses.find((status) => status.name === serverContainer);
     const prepare = initContainerStatuses.find((status) => status.name === prepareContainer);

@@ -1,10 +1,9 @@
-import { drillOf, untouchedExitCode, type VolumeBackupPlan } from "../../plan/platform/index.ts";
+import { drillOf, restoreJobName, untouchedExitCode, type VolumeBackupPlan } from "../../plan/platform/index.ts";
 import { mayBeIncomplete } from "../../plan/workloads/index.ts";
 import { managedLabels } from "../../../components/platform/managed-labels.ts";
 import { specOf, hasEnded } from "../../engine/kubernetes/live-fields.ts";
-import { type BackupRun, cronJobOf, nameOf, sourcesOf, volumeOf } from "./volume-backups.ts";
+import { type BackupRun, cronJobOf, nameOf, runTask, sourcesOf, volumeOf, waitOptionsOf } from "./volume-backups.ts";
 import { printLine } from "../../system/output.ts";
-import { Interrupted } from "../../system/errors.ts";
 import { pause } from "../../system/process.ts";
 import { getMany, getOne } from "../../engine/kubernetes/read-objects.ts";
 import { secretRunOf, waitForRestarts } from "./generated-secrets.ts";
@@ -22,9 +21,9 @@ import {
   type WorkloadRun,
 } from "./stopped-workload.ts";
 import {
+  knowsVariable,
   requestOf,
   requestText,
-  restoreJobName,
   type RestoreReport,
   volumeJob,
   waitForVolumeJob,
@@ -32,6 +31,9 @@ import {
 import { isForbidden } from "../../engine/kubernetes/kubectl.ts";
 import type { NodeVolume } from "../../engine/kubernetes/local-volumes.ts";
 import { boundClaim, forgetVolume, isGivenUp, readNodeVolumes, replaceClaim } from "./lost-claims.ts";
+import { isActive } from "../jobs/live-runs.ts";
+import { removeIfStuck } from "./start-task.ts";
+import { deployTimeoutSeconds } from "../stack/deploy-timeout.ts";
 
 export interface RestoreRequest {
   readonly snapshot: string;
@@ -64,9 +66,14 @@ export async function restoreVolumes(run: BackupRun, request: RestoreRequest): P
     printLine("nothing was changed; run it with --yes");
     return 0;
   }
-  // Before anything is stopped, as these can fail.
-  const jobs = await Promise.all(backups.map(async (each) => ({ each, ...(await restoreJob(run, request, each)) })));
   await using _lease = await leaseOfStack(kubectl, options.stack, run.config.owner);
+  // Before anything is stopped, as these can fail.
+  const isServing = lost.length === 0 && workloads.some(({ unfinished, replicas }) => !unfinished && replicas > 0);
+  const verified = isServing && request.overwrite ? await verifySnapshots(run, request) : new Map<string, string>();
+  if (verified === undefined) return 1;
+  const jobs = await Promise.all(
+    backups.map(async (each) => ({ each, ...(await restoreJob(run, request, each, verified.get(each.claim))) })),
+  );
   const operation = { claims: backups.map(({ claim }) => claim), command: commandOf(run, first, request) };
   for (const workload of workloads) await stopWorkload(context(run), workload, operation);
   const outcomes: Outcome[] = [];
@@ -74,9 +81,9 @@ export async function restoreVolumes(run: BackupRun, request: RestoreRequest): P
     for (const volume of lost) await replaceClaim(kubectl, volume, options.timeoutSeconds);
     for (const job of jobs) outcomes.push(await restoreOne(run, job, workloads, lost));
   } catch (error) {
-    if (error instanceof Interrupted && workloads.length > 0)
+    if (workloads.length > 0)
       printLine(
-        `the restore is unfinished, so the service stays stopped; run npx quorum ${operation.command.join(" ")}`,
+        `the restore is unfinished, so the service stays stopped, even once its Job has succeeded; to wait for that and start the service, run npx quorum ${operation.command.join(" ")}`,
       );
     throw error;
   }
@@ -139,10 +146,11 @@ function commandOf({ backups, options }: BackupRun, first: VolumeBackupPlan, req
 }
 
 /** Context for stopping and starting a workload. */
-const context = ({ kubectl, namespace, options }: BackupRun): WorkloadRun => ({
+const context = ({ config, kubectl, namespace, options }: BackupRun): WorkloadRun => ({
   kubectl,
   namespace,
-  timeoutSeconds: options.timeoutSeconds,
+  timeoutSeconds: deployTimeoutSeconds(options, config),
+  hasTimeout: options.hasTimeout,
 });
 
 async function describe(
@@ -194,8 +202,37 @@ interface Outcome {
   readonly report?: RestoreReport | undefined;
 }
 
+/**
+ * Reads the snapshots while the service still runs, which shortens its stop by one pass over the data.
+ *
+ * @returns their IDs by claim; undefined if one cannot be read
+ */
+async function verifySnapshots(
+  run: BackupRun,
+  { snapshot, from }: RestoreRequest,
+): Promise<Map<string, string> | undefined> {
+  const verified = new Map<string, string>();
+  for (const each of run.backups) {
+    const claim = await getOne(run.kubectl, "pvc", run.namespace, each.claim);
+    if (claim === undefined || !knowsVariable(await cronJobOf(run, each), "VERIFIED")) continue;
+    printLine(`${nameOf(each)}: reading the snapshot before the service is stopped`);
+    const end = await runTask({ ...run, options: { ...run.options, from } }, each, { mode: "verify", snapshot });
+    if (end.report !== undefined) verified.set(each.claim, end.report.snapshot);
+    if (end.succeeded) continue;
+    printLine(`${nameOf(each)}: not restored`);
+    for (const line of end.lines) printLine(`  ${line}`);
+    return undefined;
+  }
+  return verified;
+}
+
 /** A database is restored by the pod of its drill, which starts its server; an earlier release has created none. */
-async function restoreJob(run: BackupRun, request: RestoreRequest, each: VolumeBackupPlan) {
+async function restoreJob(
+  run: BackupRun,
+  request: RestoreRequest,
+  each: VolumeBackupPlan,
+  verified: string | undefined,
+) {
   const { snapshot, overwrite, from, into } = request;
   const asked = {
     mode: "restore" as const,
@@ -203,6 +240,7 @@ async function restoreJob(run: BackupRun, request: RestoreRequest, each: VolumeB
     snapshot,
     sources: from === undefined ? undefined : sourcesOf(from, each, run.options.stack),
     overwrite,
+    verified,
     into: into ?? each.claim,
     inPlace: into === undefined,
     // A claim that the service did not create may be on any node.
@@ -222,9 +260,8 @@ async function restoreOne(
   const { kubectl, namespace, options } = run;
   const claim = request.into;
   const earlier = await getOne(kubectl, "job", namespace, request.name);
-  const running =
-    earlier !== undefined &&
-    !conditionsOf(earlier).some((condition) => condition === "Complete" || condition === "Failed");
+  const waiting = waitOptionsOf(run, nameOf(each));
+  const running = earlier !== undefined && isActive(earlier) && !(await removeIfStuck(kubectl, earlier, waiting));
   const isSame = earlier !== undefined && requestOf(earlier) === requestText(request);
   if (running && !isSame)
     throw new Error(
@@ -232,13 +269,14 @@ async function restoreOne(
     );
   const isResumed = workloads.some(({ unfinished }) => mayBeIncomplete(unfinished, claim));
   const done = isSame && isResumed && conditionsOf(earlier).includes("Complete");
-  if (!running && !done) {
+  if (running) waiting.log?.(`following Job ${namespace}/${request.name}, which is already running`);
+  else if (!done) {
     if (earlier !== undefined) await removeJob(run, each);
     await waitUntilUnused(context(run), claim);
     await ensureClaim(run, claim, request.inPlace ? claimObject(run, each, workloads) : undefined);
     await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(job) });
   }
-  const { succeeded, exitCode, lines, report } = await waitForVolumeJob(kubectl, job, options);
+  const { succeeded, exitCode, lines, report } = await waitForVolumeJob(kubectl, job, waiting);
   printLine(`${nameOf(each)}: ${done ? "was restored by the previous run" : succeeded ? "restored" : "not restored"}`);
   for (const line of lines) printLine(`  ${line}`);
   if (succeeded) return { state: "restored", report };

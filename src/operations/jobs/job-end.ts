@@ -1,11 +1,14 @@
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
-import { getMany, getOne } from "../../engine/kubernetes/read-objects.ts";
-import { newestFirst } from "../../engine/kubernetes/workload-pods.ts";
+import { getOne } from "../../engine/kubernetes/read-objects.ts";
 import { diagnose } from "../../engine/diagnosis/diagnose.ts";
 import { Evidence } from "../../engine/diagnosis/evidence.ts";
 import { pause } from "../../system/process.ts";
-import { statusOf } from "../../engine/kubernetes/live-fields.ts";
+import { specOf, statusOf } from "../../engine/kubernetes/live-fields.ts";
+import { hasReason, NoResponseError } from "../../system/kubectl-errors.ts";
+import type { Log } from "../../system/output.ts";
+import { isProgressLine, type JobProgress, podsOfJob, readProgress } from "./job-progress.ts";
+import { patch } from "./live-runs.ts";
 
 export interface JobEnd {
   readonly succeeded: boolean;
@@ -16,14 +19,21 @@ export interface JobEnd {
 }
 
 export interface WaitOptions {
+  /** The longest wait without progress; with `hasTimeout`, the longest wait in all. */
   readonly timeoutSeconds: number;
+  /** @default false */
+  readonly hasTimeout?: boolean | undefined;
+  /** The `performance.now()` from which `hasTimeout` counts. @default the start of this wait */
+  readonly since?: number | undefined;
+  /** Gets the progress, and the reason why a pod does not start. @default they are not shown */
+  readonly log?: Log | undefined;
   /** Whether a Job that is still running counts as failed. @default never */
   readonly shouldStop?: () => Promise<boolean>;
 }
 
-/** A Job has not finished in time, and keeps running. */
+/** The wait for a Job has ended before the Job, which stays active. */
 export class JobTimeoutError extends Error {
-  /** Whether its pod has started. */
+  /** Whether its pod has started, or only waits for its turn. */
   readonly isRunning: boolean;
 
   constructor(message: string, isRunning: boolean) {
@@ -32,34 +42,71 @@ export class JobTimeoutError extends Error {
   }
 }
 
-/** The result and the log of a Job. @throws if it does not finish before the timeout: it keeps running */
-export async function waitForJob(
-  kubectl: Kubectl,
-  job: KubeObject,
-  { timeoutSeconds, shouldStop: givesUp }: WaitOptions,
-): Promise<JobEnd> {
+export class JobDeletedError extends Error {}
+
+/** How often the pod of an active Job is examined. */
+const examineMilliseconds = 10_000;
+
+/**
+ * Waits for a Job as long as it makes progress, and returns its result and its log. A Job that ends by itself when it stalls loses its
+ * deadline.
+ *
+ * @throws JobTimeoutError after the timeout, or if its image does not exist
+ */
+export async function waitForJob(kubectl: Kubectl, job: KubeObject, options: WaitOptions): Promise<JobEnd> {
+  const { timeoutSeconds, hasTimeout = false, log } = options;
   const { name, namespace = "default" } = job.metadata;
-  const ends = performance.now() + timeoutSeconds * 1000;
-  for (;;) {
-    const present = await getOne(kubectl, "job", namespace, name);
-    if (present === undefined) throw new Error(`Job ${namespace}/${name} was deleted; run the command again`);
-    const conditions = conditionsOf(present);
-    const succeeded = conditions.includes("Complete");
-    if (succeeded || conditions.includes("Failed")) {
-      const { exitCode, lines } = await lastPod(kubectl, namespace, name);
-      const wordless = !succeeded && lines.length === 0;
-      return { succeeded, exitCode, lines: wordless ? await explainJob(kubectl, present) : lines };
+  const startedAt = performance.now();
+  let [examinedAt, progressedAt] = [startedAt, startedAt];
+  let shown: readonly string[] = [];
+  const isOver = (): boolean =>
+    performance.now() - (hasTimeout ? (options.since ?? startedAt) : progressedAt) >= timeoutSeconds * 1000;
+  const examine = async (present: KubeObject): Promise<void> => {
+    const progress = await readProgress(kubectl, present);
+    examinedAt = performance.now();
+    if (progress.state === "running" || progress.state === "queued") progressedAt = examinedAt;
+    if (progress.endsItself === true && typeof specOf(present)["activeDeadlineSeconds"] === "number")
+      await patch(kubectl, present, { spec: { activeDeadlineSeconds: null } });
+    if (progress.state === "blocked" || isOver()) throw timeoutOf(present, progress, options);
+    for (const line of progress.lines) if (!shown.includes(line)) log?.(line);
+    shown = progress.lines;
+  };
+  // Each question starts kubectl, so a long run is asked less often.
+  for (; ; await pause(performance.now() - startedAt < 30_000 ? 500 : 2000)) {
+    try {
+      const present = await getOne(kubectl, "job", namespace, name);
+      if (present === undefined)
+        throw new JobDeletedError(`Job ${namespace}/${name} was deleted; run the command again`);
+      const conditions = conditionsOf(present);
+      const succeeded = conditions.includes("Complete");
+      if (succeeded || conditions.includes("Failed")) {
+        const { exitCode, lines } = await lastPod(kubectl, namespace, name);
+        const wordless = !succeeded && lines.length === 0;
+        return { succeeded, exitCode, lines: wordless ? await explainJob(kubectl, present) : lines };
+      }
+      if (await options.shouldStop?.()) return { succeeded: false, exitCode: undefined, lines: [] };
+      if (isOver() || performance.now() - examinedAt >= examineMilliseconds) await examine(present);
+    } catch (error) {
+      // The run does not depend on this machine's connection, and a Job can be deleted before it is patched.
+      if (!(error instanceof NoResponseError || hasReason(error, "NotFound")) || isOver()) throw error;
+      if (!shown.includes(noResponse) && error instanceof NoResponseError) log?.(noResponse);
+      shown = [noResponse];
     }
-    if (await givesUp?.()) return { succeeded: false, exitCode: undefined, lines: [] };
-    if (performance.now() > ends) {
-      const [reason] = await explainJob(kubectl, present);
-      throw new JobTimeoutError(
-        `Job ${namespace}/${name} has not finished after ${timeoutSeconds} s${reason === undefined ? "" : ` (${reason})`}; it keeps running: run the command again to wait for it, with --timeout SECONDS for longer`,
-        statusOf(await lastPodOf(kubectl, namespace, name)).phase === "Running",
-      );
-    }
-    await pause(500);
   }
+}
+
+const noResponse = "the cluster does not respond; still waiting";
+
+function timeoutOf(job: KubeObject, { state, lines }: JobProgress, options: WaitOptions): JobTimeoutError {
+  const { name, namespace = "default" } = job.metadata;
+  const title = `Job ${namespace}/${name}`;
+  if (state === "blocked") return new JobTimeoutError(`${title} does not start: ${lines.join("\n")}`, false);
+  const elapsed = `${options.timeoutSeconds} s${lines[0] === undefined ? "" : ` (${lines[0]})`}`;
+  const message =
+    options.hasTimeout === true
+      ? `${title} has not finished after ${elapsed}; it keeps running: run the command again to wait for it`
+      : `${title} has made no progress for ${elapsed}; it keeps trying: run the command again to wait for it, or end it with kubectl delete job ${name} -n ${namespace}`;
+  return new JobTimeoutError(message, state !== "starting");
 }
 
 /** Conditions of an object that are true. */
@@ -68,14 +115,8 @@ export function conditionsOf(object: KubeObject): string[] {
   return conditions.filter(({ status }) => status === "True").map(({ type }) => type);
 }
 
-function newestOf(objects: readonly KubeObject[]): KubeObject | undefined {
-  return newestFirst(objects)[0];
-}
-
-const podsOf = (job: string) => `batch.kubernetes.io/job-name=${job}`;
-
 export async function lastPodOf(kubectl: Kubectl, namespace: string, job: string): Promise<KubeObject | undefined> {
-  return newestOf(await getMany(kubectl, "pods", namespace, podsOf(job)));
+  return (await podsOfJob(kubectl, namespace, job))[0];
 }
 
 async function lastPod(kubectl: Kubectl, namespace: string, job: string): Promise<Omit<JobEnd, "succeeded">> {
@@ -83,13 +124,14 @@ async function lastPod(kubectl: Kubectl, namespace: string, job: string): Promis
   if (last === undefined) return { exitCode: undefined, lines: [] };
   const { containerStatuses = [] } = statusOf(last);
   const log = (await kubectl.call(["logs", last.metadata.name, "-n", namespace]).catch(() => "")).trimEnd();
-  return { exitCode: containerStatuses[0]?.state?.terminated?.exitCode, lines: log === "" ? [] : log.split("\n") };
+  const lines = log === "" ? [] : log.split("\n").filter((line) => !isProgressLine(line));
+  return { exitCode: containerStatuses[0]?.state?.terminated?.exitCode, lines };
 }
 
 /** Why a Job has failed, or its pod does not start. */
 export async function explainJob(kubectl: Kubectl, job: KubeObject): Promise<readonly string[]> {
   const { name, namespace = "default" } = job.metadata;
-  const pods = await getMany(kubectl, "pods", namespace, podsOf(name));
+  const pods = await podsOfJob(kubectl, namespace, name);
   return (await diagnose(job, { evidence: new Evidence(kubectl), pods }))?.lines ?? [];
 }
 
@@ -102,7 +144,7 @@ export async function runningPod(
 ): Promise<string> {
   const ends = performance.now() + timeoutSeconds * 1000;
   for (;;) {
-    const [pod] = await getMany(kubectl, "pods", namespace, `batch.kubernetes.io/job-name=${job}`);
+    const [pod] = await podsOfJob(kubectl, namespace, job);
     const { phase, containerStatuses } = statusOf(pod);
     if (pod !== undefined && containerStatuses?.some(({ state }) => state?.running !== undefined))
       return pod.metadata.name;

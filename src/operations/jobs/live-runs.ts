@@ -1,6 +1,6 @@
 import type { Config } from "../../config/parse.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
-import { specOf, trueCondition } from "../../engine/kubernetes/live-fields.ts";
+import { specOf, statusOf, trueCondition } from "../../engine/kubernetes/live-fields.ts";
 import { getItems } from "../../engine/kubernetes/read-objects.ts";
 import { newestFirst } from "../../engine/kubernetes/workload-pods.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
@@ -32,6 +32,17 @@ export const isActive = (job: KubeObject): boolean =>
 export const isHeld = (job: KubeObject): boolean => specOf(job)["parallelism"] === 0;
 
 export const titleOf = ({ metadata }: KubeObject): string => `${metadata.namespace}/${metadata.name}`;
+
+/** Whether a run of a CronJob has succeeded after a time of the API. */
+export const hasSucceededSince = (cronJob: KubeObject | undefined, time: string): boolean =>
+  (statusOf(cronJob).lastSuccessfulTime ?? "") > time;
+
+export async function createJob(kubectl: Kubectl, job: KubeObject): Promise<KubeObject> {
+  const created = await kubectl.call(["create", "--validate=ignore", "-o", "json", "-f", "-"], {
+    input: JSON.stringify(job),
+  });
+  return parseJson(created, "kubectl's output") as KubeObject;
+}
 
 /** Merges fields into an object, and returns the result. */
 export async function patch(

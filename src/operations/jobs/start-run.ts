@@ -3,9 +3,8 @@ import { annotationsOf, specOf, statusOf, templateOf } from "../../engine/kubern
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
 import { identityOf, type KubeObject } from "../../engine/runtime/objects.ts";
 import { podGraceSeconds } from "../../plan/enums/index.ts";
-import { parseJson } from "../../plan/util/index.ts";
 import { pause } from "../../system/process.ts";
-import { isActive, isHeld, type JobRun, patch, runsOf, titleOf } from "./live-runs.ts";
+import { createJob, isActive, isHeld, type JobRun, patch, runsOf, titleOf } from "./live-runs.ts";
 
 /*
  * Kubernetes applies `concurrencyPolicy` only to the Jobs in the CronJob's `status.active`, and adds only its own. A manual run is
@@ -31,7 +30,7 @@ export async function startRun(run: JobRun, cronJob: KubeObject): Promise<KubeOb
   const active = async () => (await runsOf(kubectl, namespace, name)).filter(isActive);
   if (policy !== "Forbid" && policy !== "Replace") {
     for (const other of await active()) log(`Job ${titleOf(other)} keeps running, as concurrencyPolicy is Allow`);
-    return create(run, manualRun(cronJob, run.now()));
+    return createJob(kubectl, manualRun(cronJob, run.now()));
   }
   let givesWay = policy === "Forbid";
   let awaited: string | undefined;
@@ -48,27 +47,35 @@ export async function startRun(run: JobRun, cronJob: KubeObject): Promise<KubeOb
       awaited = held.metadata.name;
       continue;
     }
-    const own = await startAlone(run, cronJob, policy);
+    const own = await startAlone(run, cronJob, { job: manualRun(cronJob, run.now()), policy, active });
     if (own !== undefined) return own;
     givesWay = true;
   }
 }
 
-/** @returns undefined if another run has come first */
-async function startAlone(
-  run: JobRun,
+type Caller = Pick<JobRun, "kubectl" | "log">;
+
+interface SoleRun {
+  readonly job: KubeObject;
+  readonly policy: "Forbid" | "Replace";
+  /** Reads the active runs that exclude each other. */
+  readonly active: () => Promise<KubeObject[]>;
+}
+
+/** Creates a Job beside which the schedule starts no other. @returns undefined if another run has come first */
+export async function startAlone(
+  run: Caller,
   cronJob: KubeObject,
-  policy: "Forbid" | "Replace",
+  { job, policy, active }: SoleRun,
 ): Promise<KubeObject | undefined> {
   const { kubectl, log } = run;
-  const job = manualRun(cronJob, run.now());
   const { name, namespace = "default" } = job.metadata;
   const { parallelism = 1, activeDeadlineSeconds = null } = specOf(job);
   const { terminationGracePeriodSeconds: stopSeconds = podGraceSeconds } = templateOf(job).spec ?? {};
   const waitSeconds = heldSeconds + (policy === "Replace" ? stopSeconds : 0);
   // A Job that sets neither of the two has one completion.
   const spec = { ...(specOf(job)["parallelism"] === undefined && { completions: 1 }), ...specOf(job) };
-  const held = await create(run, {
+  const held = await createJob(kubectl, {
     ...job,
     spec: { ...spec, parallelism: 0, activeDeadlineSeconds: waitSeconds },
   }).catch((error: unknown) => {
@@ -80,7 +87,7 @@ async function startAlone(
   try {
     await listAsActive(run, cronJob, held);
     for (await pause(settleMilliseconds); ; await pause(500)) {
-      const runs = (await runsOf(kubectl, namespace, cronJob.metadata.name)).filter(isActive);
+      const runs = await active();
       const others = runs.filter(({ metadata }) => metadata.name !== name);
       // Its own deadline has passed, or the schedule has replaced it.
       if (others.length === runs.length) return undefined;
@@ -118,7 +125,7 @@ function manualRun(cronJob: KubeObject, now: Date): KubeObject {
 }
 
 /** Adds a run to the CronJob's active Jobs. The controller removes it when it has ended. */
-async function listAsActive(run: JobRun, cronJob: KubeObject, job: KubeObject): Promise<void> {
+async function listAsActive(run: Caller, cronJob: KubeObject, job: KubeObject): Promise<void> {
   const { name, namespace = "default" } = cronJob.metadata;
   const reference = { ...identityOf(job), uid: job.metadata["uid"] };
   for (;;) {
@@ -135,11 +142,4 @@ async function listAsActive(run: JobRun, cronJob: KubeObject, job: KubeObject): 
       if (!hasReason(error, "Conflict")) throw error;
     }
   }
-}
-
-async function create({ kubectl }: JobRun, job: KubeObject): Promise<KubeObject> {
-  const created = await kubectl.call(["create", "--validate=ignore", "-o", "json", "-f", "-"], {
-    input: JSON.stringify(job),
-  });
-  return parseJson(created, "kubectl's output") as KubeObject;
 }

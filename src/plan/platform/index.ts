@@ -29,6 +29,7 @@ export {
 } from "./volume-fill.ts";
 export {
   type BackedUpService,
+  backupOfLabel,
   boundedName,
   type ClaimBackup,
   claimBackup,
@@ -40,6 +41,7 @@ export {
   endedDrillSeconds,
   type DrillSettings,
   repositoryPort,
+  restoreJobName,
   scratchClassName,
   prepareContainer,
   serverContainer,

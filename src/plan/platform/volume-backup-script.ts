@@ -28,10 +28,21 @@ export const backupMountPath = "/data";
 /** Format of new snapshots, in their tag `format`. Those of format 1 have no such tag, and are files without a volume ID. */
 const snapshotFormat = 2;
 
+/** Starts the lines in which a pod reports its progress. */
+export const progressPrefix = "progress: ";
+/** Starts these lines while it makes none. */
+export const stalledPrefix = "stalled: ";
+
+const progressFunctions = shellText("volume-progress.sh", {
+  progress: progressPrefix,
+  stalled: stalledPrefix,
+  stallSeconds: 3600,
+  quietSeconds: 12 * 3600,
+});
 const drillFunctions = shellText("volume-drill.sh", { limit: drillDiskPercent, partial: partialDrillExitCode });
 
 /** The script that backup pods run. */
-export const volumeBackupScript = `${drillFunctions}\n${shellText("volume-backup.sh", {
+export const volumeBackupScript = `${progressFunctions}\n${drillFunctions}\n${shellText("volume-backup.sh", {
   data: backupMountPath,
   marker: restoreMarker,
   id: volumeIdFile,

@@ -86,7 +86,7 @@ export const scratchClassName = "local-path-scratch";
 export const volumeBackupTimes = {
   /** How late a run can start: after an outage of the control plane a late backup is better than none. */
   startingDeadlineSeconds: 3600,
-  /** Maximum duration of a run: the first one of a large volume reads all of it. */
+  /** Maximum duration of a run, unless a command has seen its progress. It also ends a run whose pod never starts. */
   activeDeadlineSeconds: 12 * 3600,
 };
 
@@ -144,6 +144,12 @@ export function volumeBackups(services: Readonly<Record<string, BackedUpService>
 export function backupApp(service: string, volume: string): string {
   return boundedName(`backup-${service}-${volume}`, cronJobNameLength);
 }
+
+/** A claim has one restore at a time, which a later run finds by this name. */
+export const restoreJobName = (claim: string): string => boundedName(`restore-${claim}`, 63);
+
+/** Label of the Jobs and pods of backups, drills and restores: the name of their service. */
+export const backupOfLabel = "quorum.dev/backup-of";
 
 /** Label of the pods of drills, of which a node runs one at a time. */
 export const drillLabel = "quorum.dev/drill";

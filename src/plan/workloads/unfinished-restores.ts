@@ -26,14 +26,24 @@ export function unfinishedClaims(workload: ChartObject): UnfinishedClaims | unde
 export const mayBeIncomplete = (claims: UnfinishedClaims | undefined, claim: string): boolean =>
   claims !== undefined && (Object.hasOwn(claims, claim) || Object.keys(claims).length === 0);
 
-/** Says why a workload is stopped, and how to continue; empty if no restore keeps it stopped. */
-export function unfinishedRestoreLines(workload: ChartObject): string[] {
+/**
+ * Says why a workload is stopped, and how to continue; empty if no restore keeps it stopped.
+ *
+ * @param isRestored whether the Jobs of all its claims are known to have succeeded
+ */
+export function unfinishedRestoreLines(workload: ChartObject, isRestored = false): string[] {
   const claims = unfinishedClaims(workload);
   if (claims === undefined) return [];
   const { kind, metadata } = workload;
   const commands = new Set(Object.values(claims).map((args) => `npx quorum ${args.join(" ")}`));
+  const title = `${kind.toLowerCase()} ${metadata.namespace ?? ""}/${metadata.name}`;
+  if (isRestored)
+    return [
+      `${title} has its data back, but waits to be started`,
+      ...[...commands].map((command) => `  to start it, run ${command}`),
+    ];
   return [
-    `${kind.toLowerCase()} ${metadata.namespace ?? ""}/${metadata.name} is stopped by an unfinished restore, so its volume may be incomplete`,
+    `${title} is stopped by an unfinished restore, so its volume may be incomplete`,
     ...(commands.size === 0 ? ["the same backup restore or fill again"] : [...commands]).map(
       (command) => `  to finish it, run ${command}`,
     ),

@@ -112,6 +112,30 @@ describe.skipIf(isMissing(join(resticDirectory, "restic")))("the backup script",
     expect(listed.map(({ id }) => id)).toEqual(snapshots());
   });
 
+  it("reports the progress of a dump, and ends one that has stalled", async () => {
+    const { run, write, database } = openRepository();
+    write("one");
+    const hanging = database({ dump: ["sh", "-c", "head -c 3200000 /dev/zero; sleep 600"] });
+    const { code, said } = await run("backup", { ...hanging, PROGRESS_SECONDS: "1", STALL_SECONDS: "8" });
+    expect(said).toMatch(
+      /^progress: restic backup has read 3 MiB[^]*^stalled: [^]*no progress for 8 s[^]*no new snapshot/m,
+    );
+    expect(code).toBe(1);
+  });
+
+  it("reads a snapshot before it replaces files, unless a command has verified that very one", async () => {
+    const { run, succeed, write, damage, at } = openRepository();
+    write(large());
+    await succeed("backup");
+    await succeed("verify");
+    const { snapshot } = JSON.parse(readFileSync(at("report"), "utf8")) as { snapshot: string };
+    damage("two wrong bytes");
+    write("newer");
+    expect((await run("verify")).code).toBe(untouchedExitCode);
+    expect((await run("restore", { OVERWRITE: "yes", VERIFIED: "other" })).code).toBe(untouchedExitCode);
+    expect((await run("restore", { OVERWRITE: "yes", VERIFIED: snapshot })).said).toContain("restoring snapshot");
+  });
+
   it("does not let a new volume replace the backups of the old one, until it is restored", async () => {
     const { run, succeed, write, read, replaceVolume, snapshots } = openRepository();
     write("the only copy");

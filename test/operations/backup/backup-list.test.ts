@@ -22,7 +22,8 @@ it.each([
   { created: 999, backup: 38, drill: 100, overdue: ["db/data"] },
   { created: 999, backup: 10, drill: 200, overdue: ["db/data (drill)"] },
 ])("backup list, with ages in hours of %j", async ({ created, backup, drill, overdue }) => {
-  const call = ([, , name]: readonly string[]) => {
+  const call = ([, kind, name]: readonly string[]) => {
+    if (kind === "jobs") return Promise.resolve(JSON.stringify({ items: [] }));
     const [schedule, age] = name === "drill-db-data" ? ["47 5 * * 0", drill] : ["17 2 * * *", backup];
     const metadata = { name, creationTimestamp: ago(created) };
     return Promise.resolve(

@@ -33,11 +33,12 @@ async function verify(store = "bucket"): Promise<string[]> {
   cluster.put(cronJob(store, annotations, store === "suspended"));
   const call: Kubectl["call"] = async (args, options) => {
     if (args[0] === "logs") return end.log;
-    if (args[0] === "annotate") annotations = Object.fromEntries([args.at(-1)!.split("=") as [string, string]]);
+    if (args[0] === "annotate") Object.assign(annotations, Object.fromEntries([args.at(-1)!.split("=")]));
     if (args[0] === "create") {
       jobs += 1;
       const job = JSON.parse(String(options?.input)) as KubeObject;
       cluster.put({ ...job, status: { conditions: [{ type: end.condition, status: "True" }] } });
+      return JSON.stringify(job);
     }
     if (args[1] === "pods")
       return JSON.stringify({
@@ -89,6 +90,16 @@ describe("the first archive of etcd", () => {
   it("fails the deployment if the store does not respond in time", async () => {
     end = { condition: "Running", log: "" };
     await expect(verify()).rejects.toThrow(/backups do not work[^]*has not finished after 0 s/);
+  });
+
+  it("is not repeated while it runs, nor once it has succeeded", async () => {
+    end = { condition: "Running", log: "" };
+    await expect(verify()).rejects.toThrow("has not finished");
+    await expect(verify()).rejects.toThrow("has not finished");
+    const job = [...cluster.objects.values()].find(({ kind }) => kind === "Job")!;
+    cluster.put({ ...job, status: { conditions: [{ type: "Complete", status: "True" }] } });
+    expect(await verify()).toEqual(["etcd: backed up"]);
+    expect(jobs).toBe(1);
   });
 
   it("is not made while its CronJob is suspended", async () => {

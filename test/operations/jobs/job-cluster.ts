@@ -29,11 +29,13 @@ export class JobCluster {
   delay: () => number = () => 0;
   /** Requests with this argument are forbidden. */
   forbidden: string | undefined;
+  /** The creation time of a new object. @default its resource version */
+  now: (() => string) | undefined;
   #version = 0;
 
   constructor(spec: object = {}) {
     const jobTemplate = { metadata: { labels }, spec: { activeDeadlineSeconds: 600, template } };
-    this.#put(
+    this.put(
       object("CronJob", "wake", { metadata: { labels }, spec: { concurrencyPolicy: "Forbid", jobTemplate, ...spec } }),
     );
   }
@@ -50,7 +52,7 @@ export class JobCluster {
   schedule(): void {
     const { active = [] } = statusOf(this.#find("cronjob", "wake"));
     if ((active as ObjectIdentity[]).some(({ name }) => this.#find("job", name) !== undefined)) return;
-    this.#put(object("Job", "wake-1", { metadata: { labels }, spec: { template } }));
+    this.put(object("Job", "wake-1", { metadata: { labels }, spec: { template } }));
     this.change("cronjob", "wake", { status: { active: [{ name: "wake-1" }] } });
   }
 
@@ -59,7 +61,7 @@ export class JobCluster {
     const phase = exitCode === undefined ? "Running" : exitCode === 0 ? "Succeeded" : "Failed";
     const own = { "batch.kubernetes.io/controller-uid": job, "batch.kubernetes.io/job-name": job };
     const status = { phase, containerStatuses: [{ name: "wake", containerID: name, state }] };
-    this.#put(object("Pod", name, { metadata: { labels: own }, spec: template.spec, status }));
+    this.put(object("Pod", name, { metadata: { labels: own }, spec: template.spec, status }));
     this.logs.set(
       name,
       log.map((text, index) => `2026-11-23T00:00:${10 + this.logs.size}.${index}Z ${text}`),
@@ -71,7 +73,7 @@ export class JobCluster {
   }
 
   change(kind: string, name: string, patch: object): KubeObject {
-    return this.#put(merged(this.#find(kind, name), patch) as KubeObject);
+    return this.put(merged(this.#find(kind, name), patch) as KubeObject);
   }
 
   delete(name: string): void {
@@ -106,10 +108,14 @@ export class JobCluster {
     const [verb, kind = "", name = ""] = args;
     const option = (flag: string) => args.find((_, index) => args[index - 1] === flag);
     if (verb === "delete") return this.delete(name);
+    if (verb === "annotate")
+      return this.change(kind, name, {
+        metadata: { annotations: Object.fromEntries([args.at(-1)!.split("=") as [string, string]]) },
+      });
     if (verb === "create") {
       const job = JSON.parse(input) as KubeObject;
       if (this.#find("job", job.metadata.name)) throw new KubectlError(["Error from server (AlreadyExists)"]);
-      return this.#put(job);
+      return this.put(job);
     }
     if (verb === "patch") {
       const patch = JSON.parse(option("-p") ?? "") as Partial<KubeObject>;
@@ -120,7 +126,9 @@ export class JobCluster {
     }
     if (!name.startsWith("-")) return this.#find(kind, name);
     const [label, value] = option("-l")?.split("=") ?? [];
-    const isSelected = ({ metadata }: KubeObject) => label === undefined || metadata.labels?.[label] === value;
+    const isSelected = ({ metadata }: KubeObject) =>
+      label === undefined ||
+      (value === undefined ? label in (metadata.labels ?? {}) : metadata.labels?.[label] === value);
     return { items: this.objects.filter((each) => `${each.kind.toLowerCase()}s` === kind && isSelected(each)) };
   }
 
@@ -128,10 +136,10 @@ export class JobCluster {
     return this.objects.find((each) => each.kind.toLowerCase() === kind && each.metadata.name === name);
   }
 
-  #put(given: KubeObject): KubeObject {
+  put(given: KubeObject): KubeObject {
     const resourceVersion = String(++this.#version).padStart(4, "0");
     const metadata = {
-      creationTimestamp: resourceVersion,
+      creationTimestamp: this.now?.() ?? resourceVersion,
       ...given.metadata,
       namespace: "apps",
       uid: given.metadata.name,
