@@ -25,6 +25,8 @@ const dataPath = "/mnt/volume";
 const settingsSources = ["secret", "configMap", "projected", "downwardAPI", "csi", "image"];
 /** Time for a server to start on restored data, which can include a crash recovery. */
 const startSeconds = 3600;
+/** A load builds indexes in parallel, in up to `maintenance_work_mem` of shared memory. A container has only 64 MiB of that. */
+const sharedMemory: VolumeMount = { name: "shared-memory", mountPath: "/dev/shm" };
 
 /** Key of a database's commands in the ConfigMap. */
 export const scriptKey = ({ app }: ClaimBackup): string => `${app}.sh`;
@@ -65,13 +67,18 @@ export function restorePod(
   const needsEmptyVolume = { name: "NEEDS_EMPTY_VOLUME", value: dump.needsEmptyVolume ? "yes" : "no" };
   const main = mainOf(backup, server);
   const kept = ["image", "imagePullPolicy", "command", "args", "workingDir", "env", "envFrom", "resources"] as const;
+  const mounts = mountsIn(main, backup, server);
+  // Custom commands may load PostgreSQL too.
+  const needsMemory =
+    (dump.database === "postgres" || typeof dump.database !== "string") &&
+    mounts.every(({ mountPath }) => mountPath !== sharedMemory.mountPath);
   const sidecar: Container = {
     ...present(Object.fromEntries(kept.map((field) => [field, main[field]]))),
     ...(dump.database === "mongodb" && present({ command: standalone(main.command), args: standalone(main.args) })),
     name: serverContainer,
     restartPolicy: "Always",
     ...present({ securityContext: main.securityContext }),
-    volumeMounts: mountsIn(main, backup, server),
+    volumeMounts: [...mounts, ...(needsMemory ? [sharedMemory] : [])],
     startupProbe: { tcpSocket: { port: dump.port }, periodSeconds: 1, failureThreshold: startSeconds },
   };
   // Sidecars of the service, such as agents that ship its log of changes, have no part in a restore.
@@ -93,7 +100,10 @@ export function restorePod(
           sidecar,
         ],
       },
-      otherVolumes: all.map((volume) => (hasData(volume) ? { name: volume.name, emptyDir: {} } : volume)),
+      otherVolumes: [
+        ...all.map((volume) => (hasData(volume) ? { name: volume.name, emptyDir: {} } : volume)),
+        ...(needsMemory ? [{ name: sharedMemory.name, emptyDir: { medium: "Memory" } }] : []),
+      ],
     },
     dataVolumes: all.filter(hasData),
   };

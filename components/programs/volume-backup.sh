@@ -340,11 +340,12 @@ copy_restic() {
   [ ! -e /etc/ssl/certs/ca-certificates.crt ] || cp /etc/ssl/certs/ca-certificates.crt "$work/ca.crt"
 }
 
-## $1: the database's function that reads the dump
+## $1: the database's function that reads the dump. If it fails, it can ask for a second attempt, with the reason in the file load-again.
 load_dump() {
-  rm -f "$work/whole"
+  rm -f "$work/whole" "$work/load-again"
   # The shell has no pipefail, and a client takes a cut dump for a whole one.
-  { restic dump --no-lock "$(field "$chosen" id)" dump && touch "$work/whole"; } | sh "$0" "$1" && [ -e "$work/whole" ]
+  { restic dump --no-lock "$(field "$chosen" id)" dump && touch "$work/whole"; } | SECOND_ATTEMPT=${2:-} sh "$0" "$1" && [ -e "$work/whole" ] && return
+  [ -e "$work/load-again" ] && say "$(cat "$work/load-again")" && load_dump "$1" yes
 }
 
 ## Runs once the database's server accepts connections.

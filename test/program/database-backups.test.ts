@@ -102,6 +102,17 @@ describe("a drill", () => {
     expect(JSON.stringify(server)).not.toContain("quorum-volume-backup");
   });
 
+  it.each([{}, { shm: { mountPath: "/dev/shm", emptyDir: { medium: "Memory" } } }])(
+    "has one /dev/shm in memory beside %j",
+    async (volumes) => {
+      const { spec } = (await deployed({ volumes: { data, ...volumes } })).podOf("drill-db-data");
+      const mounts = spec.initContainers.at(-1).volumeMounts.filter((one: any) => one.mountPath === "/dev/shm");
+      expect(mounts.map(({ name }: any) => spec.volumes.find((one: any) => one.name === name))).toMatchObject([
+        { emptyDir: { medium: "Memory" } },
+      ]);
+    },
+  );
+
   it("waits for any other drill on its node, which a restore does not, and does not keep its volume for long", async () => {
     const cronJob = (await deployed({})).named("CronJob", "drill-db-data");
     const [drill, restore] = (["drill", "restore"] as const).map(

@@ -29,16 +29,36 @@ without_first_user() {
   cat
 }
 
+run_dump() {
+  if [ -n "${SECOND_ATTEMPT:-}" ]; then with_function_paths | sql --output /dev/null; return; fi
+  code=0
+  errors=$(sql --output /dev/null 2>&1) || code=$?
+  [ -z "$errors" ] || printf '%s\n' "$errors" >&2
+  case $errors in *ERROR:*"does not exist"*)
+    echo "a function may name something without its schema, so the dump is loaded again with a search_path for its functions" >"${TMPDIR:-/tmp}/load-again" ;;
+  esac
+  return "$code"
+}
+
+## The app's limits must not end a long load. Older servers reject the names of newer settings.
+without_timeouts() {
+  PGOPTIONS="$PGOPTIONS $(sql --command "SELECT string_agg('-c ' || name || '=0', ' ') FROM pg_settings WHERE name IN ('idle_session_timeout', 'idle_in_transaction_session_timeout', 'transaction_timeout')" </dev/null)"
+}
+
 load() {
-  # What the image's initialization has created.
+  without_timeouts
+  # What the image's initialization, or a first attempt, has created.
   sql <<'SQL'
+SET default_transaction_read_only = off;
+ALTER DATABASE postgres OWNER TO CURRENT_USER;
 SELECT format('ALTER DATABASE %I IS_TEMPLATE false', datname), format('DROP DATABASE %I', datname)
   FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1') \gexec
 SELECT format('DROP OWNED BY %I CASCADE', rolname), format('DROP ROLE %I', rolname) FROM pg_roles WHERE oid >= 16384 \gexec
 SQL
-  # The setting is what TimescaleDB needs for a restore; other servers ignore it.
-  without_first_user | PGOPTIONS="$PGOPTIONS -c timescaledb.restoring=on" sql --output /dev/null
+  # The first setting is what TimescaleDB needs for a restore; other servers ignore it.
+  without_first_user | PGOPTIONS="$PGOPTIONS -c timescaledb.restoring=on -c lc_messages=C" run_dump
   vacuumdb --no-password --quiet --all --analyze-only
+  [ -z "${SECOND_ATTEMPT:-}" ] || remove_function_paths
 }
 
 ## For a drill without room for the rows and the large objects.
@@ -60,6 +80,7 @@ SQL
 }
 
 count_rows() {
+  without_timeouts
   names=$(sql --command 'SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate')
   printf '%s\n' "$names" | while IFS= read -r name; do
     PGDATABASE=$name sql <<'SQL'

@@ -66,5 +66,6 @@ export function databaseScript(database: DatabaseEngine | DumpCommands): string 
       : (["dump", "load"] as const).map(
           (name) => `${name}() { command -- ${database[name].map(shellQuote).join(" ")}; }`,
         );
+  if (database === "postgres") own.push(shellText("databases/postgres-paths.sh"));
   return lines(shellText("databases/common.sh"), ...own);
 }

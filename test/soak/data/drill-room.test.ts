@@ -18,7 +18,7 @@ const services = {
   },
   app: clientOf(image, { PGPASSWORD: "db/password" }, { PGHOST: "db", PGPORT: "5433", PGUSER: "postgres" }),
 };
-const items = Array.from({ length: 6 }, (_, index) => ({
+const items = Array.from({ length: 7 }, (_, index) => ({
   apiVersion: "v1",
   kind: "PersistentVolume",
   metadata: { name: `drill-room-${index}` },
@@ -44,7 +44,7 @@ const scratchMiB = async () => parseInt(await onNode(`du -smc ${disk}/? | tail -
 const drill = () => shop.try("backup", "drill", "db/data");
 
 beforeAll(async () => {
-  await onNode(`mkdir ${disk} && mount -t tmpfs -o size=500m tmpfs ${disk} && mkdir -m 777 ${disk}/{0..5}`);
+  await onNode(`mkdir ${disk} && mount -t tmpfs -o size=500m tmpfs ${disk} && mkdir -m 777 ${disk}/{0..6}`);
   await kubectl(["create", "--filename=-"], volumes);
   server = await startResticServer(18_031);
   shop = new DatabaseStack("drills", server, services);
@@ -66,8 +66,24 @@ afterAll(async () => {
 
 it("two drills that fit only one at a time both load every row, and leave nothing", async () => {
   await occupy(150);
-  for (const { code, stdout } of await Promise.all([drill(), drill()]))
-    expect([code, stdout]).toEqual([0, expect.stringContaining("has 500055 rows in 4 tables")]);
+  // A second command would join the first, so the other drill is a Job that no command knows.
+  const { apps } = shop.stack;
+  const spec = await kubectl([
+    "get",
+    "cronjob/drill-db-data",
+    "-n",
+    apps,
+    "--output=jsonpath={.spec.jobTemplate.spec}",
+  ]);
+  const metadata = { name: "other", namespace: apps, labels: { app: "other" } };
+  await kubectl(
+    ["create", "--filename=-"],
+    JSON.stringify({ apiVersion: "batch/v1", kind: "Job", metadata, spec: JSON.parse(spec) as object }),
+  );
+  const { code, stdout } = await drill();
+  expect([code, stdout]).toEqual([0, expect.stringContaining("has 500055 rows in 4 tables")]);
+  await kubectl(["wait", "job/other", "--for=condition=Complete", "--timeout=120s", "-n", apps]);
+  expect(await kubectl(["logs", "job/other", "-n", apps])).toContain("has 500055 rows in 4 tables");
   expect(await scratchMiB()).toBeLessThan(2);
 });
 
