@@ -14,9 +14,9 @@ export const maintainerCommands = {
     group: "maintainers",
     summary: "run the benchmarks",
     arguments: [
-      "[render|delivery|cluster|control-plane|host-loss|server|etcd|database|mesh|monitoring|idle|nodes|start|dev|status|everyday|library|package|import|pulumi]",
+      "[render|delivery|cluster|control-plane|host-loss|server|etcd|database|large-database|mesh|monitoring|idle|nodes|start|dev|status|everyday|library|package|import|pulumi]",
     ],
-    options: ["rounds", "most", "cold", "published", "base"],
+    options: ["rounds", "most", "megabytes", "cold", "published", "base"],
     meanings: { base: { help: "for everyday: the commit whose package is measured instead of the checkout's" } },
     load: async () => (await import("./bench/run-benchmarks.ts")).main,
   },

@@ -13,6 +13,7 @@ import { benchDev } from "./dev.ts";
 import { findFirstRelease } from "./first-release.ts";
 import { benchHostLoss } from "./host-loss.ts";
 import { benchIdle } from "./idle.ts";
+import { benchLargeDatabase } from "./large-database.ts";
 import { benchLibrary } from "./library.ts";
 import { benchMesh } from "./mesh.ts";
 import { benchMonitoring } from "./monitoring.ts";
@@ -39,6 +40,7 @@ const withoutPeers: Readonly<Record<string, (options: Requested & BenchOptions) 
   server: benchServer,
   etcd: benchEtcd,
   database: benchDatabase,
+  "large-database": benchLargeDatabase,
   mesh: benchMesh,
   monitoring: benchMonitoring,
   idle: benchIdle,
@@ -54,7 +56,7 @@ const withoutPeers: Readonly<Record<string, (options: Requested & BenchOptions) 
 };
 
 const known = ["render", "delivery", ...Object.keys(withoutPeers)];
-const usage = `npm run bench -- [${known.join("|")}] [--rounds N] [--most 10|100|1000] [--cold|--published] [--base REVISION]`;
+const usage = `npm run bench -- [${known.join("|")}] [--rounds N] [--most 10|100|1000] [--megabytes N] [--cold|--published] [--base REVISION]`;
 
 interface Measured {
   readonly rows: readonly Row[];
@@ -81,13 +83,14 @@ interface Requested {
   readonly rounds: number | undefined;
   /** Maximum number of services in a render or delivery. */
   readonly most: number | undefined;
+  readonly megabytes: number | undefined;
   readonly start: StartKind;
   readonly base: string | undefined;
 }
 
 function readArguments(argv: string[]): Requested & { readonly part: string | undefined } {
   const { words, options } = readWords("bench", argv, maintainerCommands.bench);
-  const { cold = false, published = false, rounds, most, base } = options;
+  const { cold = false, published = false, rounds, most, megabytes, base } = options;
   const [part] = words;
   const start = cold ? "cold" : published ? "published" : "warm";
   if (start !== "warm" && part !== "start")
@@ -95,7 +98,7 @@ function readArguments(argv: string[]): Requested & { readonly part: string | un
   if (base !== undefined && part !== "everyday")
     throw new Error(`--base is given, but only bench everyday knows it; ${usage}`);
   if (cold && published) throw new Error(`--cold and --published are given, but a start is one of the two; ${usage}`);
-  if (rounds !== undefined && ["start", "control-plane", "nodes", "library"].includes(part ?? "")) {
+  if (rounds !== undefined && ["start", "control-plane", "nodes", "library", "large-database"].includes(part ?? "")) {
     throw new Error(`--rounds is given, but bench ${part} has one round; ${usage}`);
   }
   if (rounds !== undefined && !/^[1-9]\d{0,2}$/.test(rounds)) {
@@ -105,8 +108,12 @@ function readArguments(argv: string[]): Requested & { readonly part: string | un
     throw new Error(`--most is given, but only bench render and bench delivery know it; ${usage}`);
   if (most !== undefined && !["10", "100", "1000"].includes(most))
     throw new Error(`--most is "${most}", but it must be 10, 100 or 1000; ${usage}`);
+  if (megabytes !== undefined && part !== "large-database")
+    throw new Error(`--megabytes is given, but only bench large-database knows it; ${usage}`);
+  if (megabytes !== undefined && !/^[1-9]\d{2,5}$/.test(megabytes))
+    throw new Error(`--megabytes is "${megabytes}", but it must be an integer from 100 to 999999; ${usage}`);
   const number = (text: string | undefined) => (text === undefined ? undefined : Number(text));
-  return { part, rounds: number(rounds), most: number(most), start, base };
+  return { part, rounds: number(rounds), most: number(most), megabytes: number(megabytes), start, base };
 }
 
 async function measurePart(part: string | undefined, desired: Requested): Promise<Measured> {

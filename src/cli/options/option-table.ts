@@ -203,6 +203,7 @@ export const optionTable = {
   check: { type: "boolean", help: "write nothing, and exit with code 1 if a file is outdated" },
   name: { type: "string", value: "NAME", help: "the name of the package" },
   rounds: { type: "string", value: "NUMBER", help: "the number of measurements" },
+  megabytes: { type: "string", value: "N", help: "with large-database: the size of the database (default: 5000)" },
   most: { type: "string", value: "10|100|1000", help: "with render and delivery: the maximum number of services" },
   cold: { type: "boolean", help: "with start: from an empty cache" },
   published: { type: "boolean", help: "with start: the same with all published files available" },
