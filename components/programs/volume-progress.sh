@@ -45,7 +45,7 @@ report_progress() {
     previous=$moved
     patience=@quietSeconds@
     if [ "$idle" -lt $((PROGRESS_SECONDS * 3)) ]; then
-      [ "$idle" -gt 0 ] || [ -z "$state" ] || echo "@progress@$state"
+      [ "$idle" -gt 0 ] || echo "@progress@${state:-working on the files of the volume}"
     elif [ "$1" = load_database ]; then
       echo "@progress@$state; for $idle s it has waited for the store, or for a statement such as CREATE INDEX"
     elif [ -n "$pid" ]; then
