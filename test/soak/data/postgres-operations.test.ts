@@ -66,6 +66,11 @@ it("goes from 14 to 18 as docs/apps/databases.md says, with every row", async ()
   expect(await shop.inApp('psql -tAc "SHOW server_version"')).toMatch(/^18/);
   expect(await shop.inApp("PGPASSWORD='of the reader' psql -U reader -tAc 'SELECT 1'")).toBe("1");
   await shop.run("backup", "run", "db/data18");
+  await eventually(
+    "the end of the first drill",
+    120,
+    async () => (await list("pvc", shop.stack.apps)).length <= 2 || undefined,
+  );
   expect((await list("pvc", shop.stack.apps)).map(({ metadata }) => metadata.name)).toEqual(["db-data", "db-data18"]);
 });
 
@@ -117,12 +122,10 @@ it("passes a scheduled drill, which leaves no volume, and fails one whose backup
   const { apps } = shop.stack;
   const schedule = (text: string) =>
     kubectl(["patch", "cronjob", "drill-db-data18", "-n", apps, "-p", JSON.stringify({ spec: { schedule: text } })]);
+  const lastSuccess = async () => /\(drill\) {2}last success (\S+)/.exec(await shop.run("backup", "list"))?.[1];
+  const first = await lastSuccess();
   await schedule("* * * * *");
-  await eventually(
-    "a drill",
-    300,
-    async () => /\(drill\) {2}last success 2/.exec(await shop.run("backup", "list")) ?? undefined,
-  );
+  await eventually("a drill", 300, async () => (await lastSuccess()) !== first || undefined);
   await schedule("47 5 * * 0");
   await eventually("the end of its volume", 300, async () => (await list("pvc", apps)).length === 2 || undefined);
 
