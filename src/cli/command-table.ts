@@ -223,6 +223,7 @@ export const commands: Readonly<Record<string, Command>> = {
     summary: "list, run, check and restore backups of volumes and etcd",
     options: [],
     ignores: [...backupOptions, "into", "key", "to"],
+    meanings: { timeout: { help: "how long to wait for each Job (default: until it has made no progress for 300)" } },
     subcommands: {
       list: {
         summary: "list the backups, or the snapshots of one volume",
