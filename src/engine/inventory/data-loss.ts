@@ -197,7 +197,8 @@ async function heldByNamespace(
   );
   return {
     object,
-    claims: inside.filter(({ kind }) => kind === "PersistentVolumeClaim"),
+    // The scratch volume of a pod, such as that of a drill, ends with it anyway.
+    claims: inside.filter((each) => each.kind === "PersistentVolumeClaim" && ownersOf(each)[0]?.kind !== "Pod"),
     others: [
       ...secrets.map(({ metadata }) => `Secret ${metadata.name}`),
       ...foreign.map(({ kind, metadata }) => `${kind} ${metadata.name}, which does not belong to this stack`),

@@ -20,9 +20,11 @@ export interface KubeObject {
 
 export { groupOf, isClusterScoped, type ObjectIdentity };
 
+type Owner = Readonly<Partial<Record<"uid" | "kind" | "name", string>>>;
+
 /** The object's owners, with which it is garbage collected. */
-export function ownersOf({ metadata }: KubeObject): readonly { readonly uid?: string; readonly name?: string }[] {
-  return (metadata["ownerReferences"] ?? []) as readonly { readonly uid?: string; readonly name?: string }[];
+export function ownersOf({ metadata }: KubeObject): readonly Owner[] {
+  return (metadata["ownerReferences"] ?? []) as readonly Owner[];
 }
 
 /** kubectl flags that select the namespaces of these objects. */

@@ -90,6 +90,7 @@ test.each<[string, KubeObject[], KubeObject[], KubeObject[], string[]]>([
       volume("v"),
       volume("w"),
       claim("data-db-0", "w", {}),
+      claim("scratch", "x", { ownerReferences: [{ kind: "Pod" }] }),
       secret("generated", "b"),
       object("Deployment", "by-hand", { apiVersion: "apps/v1", namespace: "apps" }),
       object("Deployment", "elsewhere", { apiVersion: "apps/v1", namespace: "other" }),
