@@ -112,7 +112,8 @@ test("one up gives an instance on each host, and a first backup", async () => {
     "k8s/database.yaml": block("instances: 3"),
   });
   const keys = keysOf("k8s/database.yaml");
-  shop.edit({ manifests: keys["quorum:manifests"], patches: keys["quorum:patches"] });
+  const exceptions = [parse(shop.read("Pulumi.prod.yaml")).config, keys].flatMap((each) => each["quorum:policy"].exceptions);
+  shop.edit({ manifests: keys["quorum:manifests"], patches: keys["quorum:patches"], "policy/exceptions": exceptions });
   await shop.commit();
   await shop.shown(block("secret set").replaceAll("npx quorum secret", `echo ${storeKey} | $&`));
   await expectHealthy();
