@@ -106,18 +106,21 @@ jobs:
           url=$GITHUB_API_URL/repos/$GITHUB_REPOSITORY/commits/$GITHUB_SHA/pulls
           if ! pulls=$(curl --silent --show-error --fail --retry 3 --max-time 60 --header "Authorization: Bearer $GITHUB_TOKEN" "$url"); then
             echo "::notice::the label allow-empty-volumes cannot be read; the caller of this workflow must grant pull-requests: read"
-          elif jq --exit-status 'any(.[] | select(.merge_commit_sha == env.GITHUB_SHA) | .labels[]; .name == "allow-empty-volumes")' <<< "$pulls" > /dev/null; then
-            echo "allowed=true" >> "$GITHUB_OUTPUT"
+          else
+            has() { jq --exit-status --arg name "$1" 'any(.[] | select(.merge_commit_sha == env.GITHUB_SHA) | .labels[]; .name == $name)' <<< "$pulls" > /dev/null; }
+            if has allow-empty-volumes; then echo "allowed=true" >> "$GITHUB_OUTPUT"; fi
+            if has skip-backup; then echo "skips-backup=true" >> "$GITHUB_OUTPUT"; fi
           fi
         env:
           GITHUB_TOKEN: ${{ github.token }}
       - name: Deliver
         if: steps.approval.outputs.approved != 'false'
-        run: npx --no quorum deliver "$STACKS" --out "$RUNNER_TEMP/images.json" ${FROM:+--images-from "$RUNNER_TEMP/earlier/images.json"} ${ALLOWED:+--allow-empty-volumes}
+        run: npx --no quorum deliver "$STACKS" --out "$RUNNER_TEMP/images.json" ${FROM:+--images-from "$RUNNER_TEMP/earlier/images.json"} ${ALLOWED:+--allow-empty-volumes} ${SKIPS_BACKUP:+--skip-backup}
         env:
           STACKS: ${{ inputs.stacks }}
           FROM: ${{ inputs.images-from }}
           ALLOWED: ${{ steps.label.outputs.allowed }}
+          SKIPS_BACKUP: ${{ steps.label.outputs.skips-backup }}
           QUORUM_SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: steps.approval.outputs.approved != 'false'

@@ -3,6 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { ConnectablePods } from "../../src/plan/connections/index.ts";
 import { callEnvironment, type CallSettings, jobLabel } from "../../src/plan/jobs/index.ts";
 import { mergePod } from "../../src/plan/objects/index.ts";
+import { backupTaskLabel } from "../../src/plan/platform/index.ts";
 import { podTolerations, type ResourceSettings, sameNodeRule } from "../../src/plan/services/index.ts";
 import { derive } from "../platform/derive.ts";
 import { createAccount, needsToken } from "../workload/account.ts";
@@ -72,6 +73,8 @@ export interface JobArgs {
   readonly placement?: Pick<PlacementArgs, "nodeSelector" | "tolerations">;
   /** Labels `app` of the pods on whose node these must run, as they share a ReadWriteOnce claim; with their own. @default any node */
   readonly sameNodeAs?: WorkloadArgs["sameNodeAs"];
+  /** Labels `app` of backups' pods, with their namespace. Its pods and those dumps do not start during each other. @default none */
+  readonly apartFrom?: readonly { readonly app: string; readonly namespace: string }[] | undefined;
   /** Pods that can run at the same time. @default 1 */
   readonly parallelism?: number | undefined;
   /** Pods that must succeed. @default 1 */
@@ -166,6 +169,18 @@ export function jobSpec(args: JobArgs, parts: JobParts): k8s.types.input.batch.v
   };
 }
 
+function affinityOf({ sameNodeAs, apartFrom = [] }: JobArgs): Pick<k8s.types.input.core.v1.PodSpec, "affinity"> {
+  const rule = sameNodeRule(sameNodeAs);
+  if (apartFrom.length === 0) return rule;
+  const terms = apartFrom.map(({ app, namespace }) => ({
+    // All nodes have the same value of this label.
+    topologyKey: "kubernetes.io/os",
+    namespaces: [namespace],
+    labelSelector: { matchLabels: { app }, matchExpressions: [{ key: backupTaskLabel, operator: "DoesNotExist" }] },
+  }));
+  return { affinity: { ...rule.affinity, podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } } };
+}
+
 function podSpec(args: JobArgs, { name, account, script, files, claimed }: JobParts): k8s.types.input.core.v1.PodSpec {
   const { call, priorityClassName, placement = {}, envValueFrom = {} } = args;
   const command = call ? ["node", `${scriptDirectory}/${scriptFile}`] : args.command;
@@ -188,7 +203,7 @@ function podSpec(args: JobArgs, { name, account, script, files, claimed }: JobPa
     ...(priorityClassName === undefined ? {} : { priorityClassName }),
     ...(Object.keys(nodeSelector).length > 0 && { nodeSelector: { ...nodeSelector } }),
     ...podTolerations(tolerations),
-    ...sameNodeRule(args.sameNodeAs),
+    ...affinityOf(args),
     containers: [
       {
         name,

@@ -33,6 +33,7 @@ export interface JobSettings extends Pick<
   | "pod"
   | "container"
   | "namedResources"
+  | "apartFrom"
 > {
   /** Undefined: the job runs once. */
   readonly schedule?: string | undefined;

@@ -184,6 +184,7 @@ function environment(
     VERIFIED: "",
     REPLACE: "no",
     FIRST_BACKUP: "no",
+    RELEASE_TAGS: "",
     HOST_TAG: claim,
     VOLUME_TAG: `${service}/${volume}`,
     CHECK_PERCENT: String(args.checkPercent ?? 5),

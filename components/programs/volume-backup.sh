@@ -158,7 +158,7 @@ save_secrets() {
 
 ## $1: its first tags
 snapshot() {
-  tags=$1,format=@format@${id:+,volume=$id}${secrets:+,secrets=$secrets}
+  tags=$1,format=@format@${id:+,volume=$id}${secrets:+,secrets=$secrets}${RELEASE_TAGS:+,$RELEASE_TAGS}
   shift
   code=0
   locking backup --host "$HOST_TAG" --tag "$tags" "$@" >"$work/saved" || code=$?
@@ -188,6 +188,14 @@ check_repository() {
   restic "$@" || fail 1 "the repository is damaged, so no backup is deleted: restore what is readable, and create a new repository"
 }
 
+## Prints the tags of the dumps before migrations that are kept: the first and the last attempt after each of the three latest releases.
+spared_tags() {
+  tagged '"before-release-' | sed 's/.*"\(before-release-[0-9]*\)".*"after=\([0-9]*\)".*/\2 \1/' >"$work/attempts"
+  for after in $(cut -d ' ' -f 1 "$work/attempts" | uniq | tail -n 3); do
+    grep "^$after " "$work/attempts" | cut -d ' ' -f 2 | sed -n '1p;$p'
+  done
+}
+
 ## Each call of restic derives the key again, which takes half a second.
 remove_old() {
   for kind in incomplete before-restore; do
@@ -197,6 +205,7 @@ remove_old() {
   # With claimName, earlier snapshots can have another SERVICE/VOLUME.
   set -- --tag "$VOLUME_TAG"
   for name in $(tagged / | sed 's/.*"tags":\[\([^]]*\).*/\1/' | tr -d '"' | tr , '\n' | grep / | sort -u); do set -- "$@" --tag "$name"; done
+  for name in $(spared_tags); do set -- "$@" --keep-tag "$name"; done
   locking forget --host "$HOST_TAG" "$@" --group-by host --prune --keep-within 48h --keep-tag previous-volume \
     --keep-last "$KEEP_LAST" --keep-daily "$KEEP_DAILY" --keep-weekly "$KEEP_WEEKLY" --keep-monthly "$KEEP_MONTHLY"
 }
@@ -219,8 +228,8 @@ backup() {
     fail 1 "some data could not be read, so the snapshot is marked as incomplete; older ones are kept"
   fi
   [ "$status" -eq 0 ] || fail 1 "the backup failed with exit code $status, so there is no new snapshot; older ones are kept"
-  check_repository
-  remove_old
+  # A deployment waits for this run, so the next scheduled one checks and prunes.
+  [ -n "${RELEASE_TAGS:-}" ] || { check_repository; remove_old; }
   if [ -n "${DATABASE:-}" ]; then say "saved a dump of the database"; else say "saved the files"; fi
 }
 
@@ -229,6 +238,8 @@ choose_snapshot() {
   if [ "$SNAPSHOT" = latest ]; then
     warn_of_future
     chosen=$(latest)
+  elif [ "${SNAPSHOT#before-release-}" != "$SNAPSHOT" ]; then
+    chosen=$(tagged "\"$SNAPSHOT\"" | tail -n 1)
   else
     chosen=$(grep -F "\"id\":\"$SNAPSHOT" "$work/snapshots" | grep -vF '"secrets",' || true)
   fi

@@ -247,6 +247,7 @@ function readSections({ raw, ...own }: OwnKeys, stored: StoredConfig, cluster: C
     storage: section("storage", {}),
     backup: backup && {
       ...backup,
+      beforeMigrations: backup.beforeMigrations ?? defaultsOf(edition).dumpsBeforeMigrations,
       drill: { ...backup.drill, files: defaultsOf(edition).drillsFiles },
       outbound: backup.outbound ?? anyAddressAt(repositoryPort(backup.repository)),
     },

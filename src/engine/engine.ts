@@ -1,4 +1,5 @@
 import type { Kubectl } from "./kubernetes/kubectl.ts";
+import type { ObjectChange } from "./planner/changes.ts";
 import type { Session } from "./session/session.ts";
 import type { RolloutRecord } from "./session/release-history.ts";
 
@@ -44,7 +45,15 @@ export interface Rollout {
   readonly record?: RolloutRecord | undefined;
 }
 
-export interface UpOptions extends Pick<Session, "applied" | "ready" | "onRollout" | "history"> {
+/** The plan of an `up` that has passed its checks, holds the stack's Lease, and has changed no object yet. */
+export interface PlannedRollout {
+  readonly kubectl: Kubectl;
+  readonly changes: readonly ObjectChange[];
+  /** Returns a hash of the files and settings of one of the stack's builds. It is set if Pulumi has yet to build the images. */
+  readonly contextHash?: (build: string) => string | undefined;
+}
+
+export interface UpOptions extends Pick<Session, "applied" | "ready" | "beforeWrite" | "onRollout" | "history"> {
   /** Copies the workloads' images to their registry. An engine that finds nothing to change need not call it. */
   readonly mirrorImages: () => Promise<void>;
   /** Called after the engine's checks, before it changes a host; not with targets, which change no host. */

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { JobArgs } from "../../components/jobs/job-template.ts";
 import { Jobs } from "../../components/jobs/jobs.ts";
 import { defaultsOf } from "../config/schema/editions.ts";
 import { job, namespaceRoleOf, remotePeerOf, type SecuredPods, service as serviceParty } from "../plan/calls/index.ts";
@@ -15,7 +16,7 @@ import { isPostgresCluster, withImages } from "../plan/objects/index.ts";
 import { scrapeAnnotations } from "../plan/monitoring/existing/index.ts";
 import { podHosts, portsOf, visitorPort } from "../plan/services/index.ts";
 import { calleesOf, jobsBefore, jobsBeforeJob, startOrder } from "../plan/jobs/index.ts";
-import { autoscalersOfService } from "../plan/workloads/index.ts";
+import { autoscalersOfService, migratedDatabases } from "../plan/workloads/index.ts";
 import { redirectedHostnames, requestedHostname, tlsSecretName } from "../plan/ingress/index.ts";
 import { afterJobs } from "../../components/platform/after-jobs.ts";
 import { nameAfter } from "../../components/platform/derive.ts";
@@ -85,6 +86,7 @@ function createJobs(
   const jobs = mapValues(given, (item, jobName) => ({
     ...item,
     searches: searchesOf(job(jobName, item), connections, config.namespaces),
+    apartFrom: excludedDumps(item, config),
   }));
   const optionsOf = (jobName: string) => {
     const runs = jobsBeforeJob(jobName, config.jobs).flatMap((earlier) => migrations.get(earlier)?.oneOff ?? []);
@@ -114,6 +116,18 @@ function createJobs(
     },
     { provider },
   );
+}
+
+/** A migration would wait for the locks of a dump, and all queries behind it. Autopilot demands half a core of a pod with anti-affinity. */
+function excludedDumps(
+  item: StackContext["config"]["jobs"][string],
+  config: StackContext["config"],
+): JobArgs["apartFrom"] {
+  const excludes = defaultsOf(config.edition).dumpsBeforeMigrations || config.backup?.beforeMigrations === true;
+  if (!excludes || config.cluster?.platform === "gke-autopilot") return undefined;
+  return migratedDatabases(config, item)
+    .filter(({ dump, ordinal = 0 }) => dump !== undefined && ordinal === 0)
+    .map(({ app, place }) => ({ app, namespace: config.namespaces[place] }));
 }
 
 /** Namespaces of the services and jobs that run outside the default one, because their pods need more privileges. */

@@ -64,6 +64,7 @@ export async function fakeGitHub(event: object = { pull_request: { number: 12 } 
     if (/^commits\/\w+\/pulls$/.test(path))
       return [
         { merge_commit_sha: "labelled", labels: [{ name: "database" }, { name: "allow-empty-volumes" }] },
+        { merge_commit_sha: "hotfix", labels: [{ name: "skip-backup" }] },
         { merge_commit_sha: "plain", labels: [{ name: "database" }] },
       ];
     if (path === "environments/prod-preview")

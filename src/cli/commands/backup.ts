@@ -74,9 +74,9 @@ export async function backup(argv: string[]): Promise<number> {
 function refuseOptions(target: string, { from, snapshot, into }: Options): void {
   if (target === "" && from !== undefined)
     throw new Error("--from needs a volume, as in: npx quorum backup list db/data --from prod");
-  if (snapshot !== undefined && !/^(latest|[0-9a-f]{4,64})$/.test(snapshot))
+  if (snapshot !== undefined && !/^(latest|before-release-[1-9]\d{0,8}|[0-9a-f]{4,64})$/.test(snapshot))
     throw new Error(
-      `--snapshot is "${snapshot}", but it must be latest or an ID of: npx quorum backup list SERVICE/VOLUME`,
+      `--snapshot is "${snapshot}", but it must be latest, before-release-NUMBER or an ID of: npx quorum backup list SERVICE/VOLUME`,
     );
   if (target === "all" && ((snapshot ?? into) !== undefined || from?.includes("/") === true))
     throw new Error("--snapshot, --into and --from STACK/SERVICE/VOLUME apply to one volume; name it instead of all");

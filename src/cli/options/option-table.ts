@@ -172,7 +172,7 @@ export const optionTable = {
     value: "[SERVICE=]STAGE",
     help: "stage of the Dockerfiles to build, or of one service's (default: a terminal asks; else the Compose file's target)",
   },
-  snapshot: { type: "string", value: "ID", help: "the snapshot (default: the latest)" },
+  snapshot: { type: "string", value: "ID", help: "the snapshot, or before-release-NUMBER (default: the latest)" },
   into: { type: "string", value: "CLAIM", help: "a different PersistentVolumeClaim as the target" },
   "with-secrets": {
     type: "boolean",
@@ -191,6 +191,7 @@ export const optionTable = {
     type: "boolean",
     help: "allow a change after which a service starts with an empty volume or none instead of its data",
   },
+  "skip-backup": { type: "boolean", help: "migrate databases without a dump, and cancel their running dumps" },
   target: {
     type: "string",
     short: "t",

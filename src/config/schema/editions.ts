@@ -70,6 +70,8 @@ export interface EditionDefaults {
   readonly fitsHosts: boolean;
   /** Whether a deployment prints only the URLs of its outputs into a pipe, as it does on a terminal. */
   readonly hasShortOutput: boolean;
+  /** Whether a database with backups is dumped before a migration, and no dump starts during one. */
+  readonly dumpsBeforeMigrations: boolean;
 }
 
 const first: EditionDefaults = {
@@ -107,6 +109,7 @@ const first: EditionDefaults = {
   surgesIngress: false,
   fitsHosts: false,
   hasShortOutput: false,
+  dumpsBeforeMigrations: false,
 };
 const second: EditionDefaults = {
   ...first,
@@ -151,6 +154,7 @@ const fourth: EditionDefaults = {
   fitsHosts: true,
   hasShortOutput: true,
 };
+const fifth: EditionDefaults = { ...fourth, dumpsBeforeMigrations: true };
 
 /** An edition never changes once it is released: a new default needs a new edition. docs/upgrading.md lists them. */
 const editions = {
@@ -158,6 +162,7 @@ const editions = {
   2: second,
   3: third,
   4: fourth,
+  5: fifth,
 } as const satisfies Readonly<Record<number, EditionDefaults>>;
 
 const numbers = Object.keys(editions).map(Number);

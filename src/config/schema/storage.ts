@@ -62,6 +62,11 @@ export const backupSchema = mapping({
   })
     .prefault({})
     .describe("Retention of the backups of each volume. Those of the last 48 hours are always kept."),
+  beforeMigrations: flag()
+    .optional()
+    .describe(
+      "Whether a deployment dumps a database before a job with `before` migrates it. Default: true from edition 5 on.",
+    ),
   drill: mapping({
     enabled: flag()
       .optional()

@@ -80,6 +80,7 @@ async function applyObjects(
   if (confirm === undefined) warnOfLosses("up", userLosses(deletedOf(plan.removals)), log);
   else await confirm(await findLosses(kubectl, plan));
   const afterWave = await pushImages(session, kubectl, evaluation, plan);
+  await session.beforeWrite?.({ kubectl, changes: plan.changes });
   // The steps have run by now, and may be why a workload is down.
   const hasChangedHosts = evaluation.steps.some(({ action }) => action !== "same");
   const guard = await RolloutGuard.start(plan, {

@@ -19,7 +19,7 @@ import { planWaves } from "../runtime/waves.ts";
 import { claimOf, type Evaluation, openCluster, type Session } from "../session/session.ts";
 import { stateEntries } from "./state-objects.ts";
 import { skipAwaitAnnotation } from "./annotate-run.ts";
-import { evaluateObjects } from "../session/evaluate-objects.ts";
+import { evaluateObjects, type UnbuiltProgram } from "../session/evaluate-objects.ts";
 
 /** A run of Pulumi's engine that is to be checked. */
 export interface PulumiRun {
@@ -45,7 +45,7 @@ interface OpenStack {
 }
 
 /** A stack that Pulumi's engine may change. Disposing it releases the Lease. */
-export interface CheckedStack extends Pick<Evaluation, "resources" | "objects">, AsyncDisposable {
+export interface CheckedStack extends UnbuiltProgram, AsyncDisposable {
   /** Undefined if only the policy was checked. `earlier` has the migrations that had not ended when the run began. */
   readonly cluster: (OpenStack & { readonly plan: ChangePlan; readonly earlier: readonly KubeObject[] }) | undefined;
 }
@@ -94,17 +94,14 @@ async function openStack(session: Session, { access, mayBeDown }: PulumiRun): Pr
   }
 }
 
-async function evaluateForPulumi(
-  session: Session,
-  access: KubectlTarget | undefined,
-): Promise<Pick<Evaluation, "resources" | "objects">> {
-  const { resources, objects } = await evaluateObjects(session, access);
+async function evaluateForPulumi(session: Session, access: KubectlTarget | undefined): Promise<UnbuiltProgram> {
+  const { objects, ...program } = await evaluateObjects(session, access);
   const ignored = ({ kind }: KubeObject) =>
     [reappliedAnnotation, ...(servingKinds.has(kind) ? [skipAwaitAnnotation] : [])].map(
       (key) => `metadata.annotations["${key}"]`,
     );
   return {
-    resources,
+    ...program,
     objects: objects.map((each) => ({ ...each, ignoreChanges: [...each.ignoreChanges, ...ignored(each.object)] })),
   };
 }

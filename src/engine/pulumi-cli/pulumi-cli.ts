@@ -189,7 +189,7 @@ async function upWith(
   cli: OnStack,
   settings: PulumiSettings,
   targets: readonly Target[],
-  { mirrorImages, beforeHostSteps, onRollout, history }: Partial<UpOptions>,
+  { mirrorImages, beforeHostSteps, beforeWrite, onRollout, history }: Partial<UpOptions>,
 ): Promise<Outputs> {
   const exported = await exportWorkingState(cli, settings);
   const state = readPulumiState(exported);
@@ -230,6 +230,8 @@ async function upWith(
     await runOwnSteps();
   }
 
+  if (cluster !== undefined)
+    await beforeWrite?.({ ...checked, kubectl: cluster.kubectl, changes: cluster.plan.changes });
   const key = await settings.sshKey?.();
   const updated = key === undefined ? withAccess(exported, settings) : withSshKey(exported, key);
   if (updated !== undefined) await importState(onStack, updated, settings);

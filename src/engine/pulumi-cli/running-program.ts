@@ -36,12 +36,14 @@ export async function checkProgram(session: Session, program: RunningProgram): P
 export async function superviseProgram(
   session: Session,
   program: RunningProgram,
-  { onRollout, history }: UpOptions,
+  { beforeWrite, onRollout, history }: UpOptions,
 ): Promise<{ readonly isPartial: boolean }> {
   await using checked = await checkStack(session, program);
   refuseTransfers(checked);
   warnAboutReruns(session, checked);
   const { cluster } = checked;
+  if (cluster !== undefined)
+    await beforeWrite?.({ ...checked, kubectl: cluster.kubectl, changes: cluster.plan.changes });
   let built: readonly string[] = [];
   const earlier = await history?.();
   const isStale = cluster?.inventory !== undefined || Object.keys(earlier?.unproven ?? {}).length > 0;

@@ -26,7 +26,7 @@ import type { Registration } from "../runtime/registration.ts";
 import { type ProgramRun, runProgram } from "../runtime/run-program.ts";
 import { Ssh } from "../hosts/ssh.ts";
 import { planWaves, type Wave } from "../runtime/waves.ts";
-import type { Rollout } from "../engine.ts";
+import type { PlannedRollout, Rollout } from "../engine.ts";
 import type { OffNodes } from "../kubernetes/off-nodes.ts";
 import { isRollback } from "../../config/rollback-run.ts";
 import type { ReleaseHistory } from "./release-history.ts";
@@ -74,6 +74,8 @@ export interface Session {
   readonly ready?: Promise<unknown> | undefined;
   /** Receives the outputs of an `up` with changes once all objects are applied, while they become ready. @default none */
   readonly applied?: ((outputs: unknown) => Promise<void>) | undefined;
+  /** Called before an `up` changes its first object; throws to stop it. @default none */
+  readonly beforeWrite?: ((rollout: PlannedRollout) => Promise<void>) | undefined;
   /** Called once an `up` knows its images, and with the Pulumi CLI also before it changes a workload. @default none */
   readonly onRollout?: ((rollout: Rollout) => Promise<void>) | undefined;
   /** Reads what an `up` must know of the stack's releases; undefined without one. @default there is none */

@@ -146,7 +146,7 @@ export async function printSnapshots(run: BackupRun): Promise<number> {
   return 0;
 }
 
-type Task = Pick<VolumeJobRequest, "mode" | "replace" | "isFirst" | "snapshot">;
+type Task = Pick<VolumeJobRequest, "mode" | "replace" | "isFirst" | "snapshot" | "release">;
 
 interface TaskRun extends Pick<BackupRun, "config" | "kubectl" | "options"> {
   /** Gets the progress. @default standard error */

@@ -4,6 +4,7 @@ import { annotationsOf, type LivePodSpec, specOf, statusOf, templateOf } from ".
 import { sameNodeAffinity } from "../../../components/platform/backup-pods.ts";
 import {
   backupMountPath,
+  backupTaskLabel,
   boundedName,
   dataVolumesAnnotation,
   drillLabel,
@@ -36,6 +37,8 @@ export interface VolumeJobRequest {
   readonly replace?: boolean | undefined;
   /** Whether the settings of a backup are new, so that its repository may not exist yet. @default false */
   readonly isFirst?: boolean | undefined;
+  /** The release before whose migration a backup is taken, and the last deployed one. @default none */
+  readonly release?: { readonly number: number; readonly after: number } | undefined;
   /** When the claim was created. @default unknown */
   readonly claimCreated?: string | undefined;
   /** With `identify`: labels of the pod that has the claim. @default none */
@@ -78,7 +81,7 @@ export function ownedBy({ metadata }: KubeObject): { readonly ownerReferences: r
  * `restore` and `identify` mount the claim read-write; a backup and a drill have the volume of their CronJob, and the other modes none.
  */
 export function volumeJob(cronJob: KubeObject, request: VolumeJobRequest): KubeObject {
-  const { mode, name, overwrite, replace, snapshot, sources = [] } = request;
+  const { mode, name, overwrite, replace, snapshot, release, sources = [] } = request;
   const metadata = {
     name,
     annotations: { [requestAnnotation]: requestText(request) },
@@ -94,6 +97,7 @@ export function volumeJob(cronJob: KubeObject, request: VolumeJobRequest): KubeO
     ...(mode === "identify" && { WRITABLE_PATH: backupMountPath }),
     REPLACE: replace === true ? "yes" : "no",
     FIRST_BACKUP: request.isFirst === true ? "yes" : "no",
+    RELEASE_TAGS: release === undefined ? "" : `before-release-${release.number},after=${release.after}`,
   };
   const others = request.inPlace === true ? (annotationsOf(cronJob)[dataVolumesAnnotation] ?? "[]") : "[]";
   const job = jobFromCronJob(cronJob, metadata, (spec) => {
@@ -109,7 +113,10 @@ export function volumeJob(cronJob: KubeObject, request: VolumeJobRequest): KubeO
   if (mode === "drill") return { ...job, spec: { ...specOf(job), ttlSecondsAfterFinished: endedDrillSeconds } };
   // With the label of its template, a restore would have to wait for any drill on its node.
   const template = templateOf(job);
-  const labels = withoutKeys(template.metadata?.labels ?? {}, drillLabel);
+  const labels = {
+    ...withoutKeys(template.metadata?.labels ?? {}, drillLabel),
+    ...((mode !== "backup" || release !== undefined) && { [backupTaskLabel]: mode }),
+  };
   // However late a restore is resumed, its Job shows that the data is there.
   const spec = request.inPlace === true ? withoutKeys(specOf(job), "ttlSecondsAfterFinished") : specOf(job);
   return { ...job, spec: { ...spec, template: { ...template, metadata: { ...template.metadata, labels } } } };
@@ -121,7 +128,8 @@ export function knowsVariable(cronJob: KubeObject, variable: string): boolean {
   return containers.some(({ env = [] }) => env.some(({ name }) => name === variable));
 }
 
-export function requestText({ mode, snapshot, overwrite, into, sources, replace, isFirst }: VolumeJobRequest): string {
+export function requestText(request: VolumeJobRequest): string {
+  const { mode, snapshot, overwrite, into, sources, replace, isFirst, release } = request;
   return JSON.stringify({
     mode,
     snapshot: snapshot ?? "latest",
@@ -130,6 +138,7 @@ export function requestText({ mode, snapshot, overwrite, into, sources, replace,
     sources,
     ...(replace === true && { replace }),
     ...(isFirst === true && { isFirst }),
+    release,
   });
 }
 

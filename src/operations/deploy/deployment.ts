@@ -5,7 +5,7 @@ import type { HostCheck } from "../hosts/host-check.ts";
 import type { RebuildArguments } from "../images/choose-rebuilds.ts";
 import type { LoginProblem } from "../hosts/reach-hosts.ts";
 
-export type DeployArguments = CheckoutArguments & RebuildArguments & Flags<"set-secrets">;
+export type DeployArguments = CheckoutArguments & RebuildArguments & Flags<"set-secrets" | "skip-backup">;
 
 /** Where a deployment gets its services, jobs and images. Hosts always come from the stack file. */
 export type AppSource =

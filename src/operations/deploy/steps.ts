@@ -16,6 +16,7 @@ import { waitForCertificates } from "./certificates.ts";
 import { compareHosts } from "../hosts/host-check.ts";
 import { hostNeeds } from "../hosts/prepare-hosts.ts";
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
+import { guardingMigrations } from "./guard-migrations.ts";
 import { holdOrders } from "./hold-orders.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
 import { engineOf, ignoreOutage, lacksKubeconfig, openEngine } from "../stack/open-engine.ts";
@@ -168,17 +169,20 @@ export async function apply(run: DeployRun, deployment: Deployment): Promise<Dep
   const needsAll = ["local-start", "local-resume", "hosts", "resize"].includes(caller);
   const up = (record?: UpOptions["onRollout"]) =>
     savingSecrets(run, record, (onRollout) =>
-      engine.up({
-        mirrorImages: async () => (await import("../images/mirror-images.ts")).mirrorImages(run),
-        history: caller === "dev" ? undefined : () => readHistory(run, needsAll),
-        beforeHostSteps: async () => run.hosts?.beforeSteps(),
-        onRollout: async (rollout) => {
-          await onRollout?.(rollout);
-          // The direct engine has run all host steps by now, so a rollout that fails can be rolled back without them.
-          if (isDirect && run.hosts !== undefined) await recordHostSteps(run);
-          if (isDirect) await holdCertificates(run);
-        },
-      }),
+      guardingMigrations(run, deployment, (beforeWrite) =>
+        engine.up({
+          beforeWrite,
+          mirrorImages: async () => (await import("../images/mirror-images.ts")).mirrorImages(run),
+          history: caller === "dev" ? undefined : () => readHistory(run, needsAll),
+          beforeHostSteps: async () => run.hosts?.beforeSteps(),
+          onRollout: async (rollout) => {
+            await onRollout?.(rollout);
+            // The direct engine has run all host steps by now, so a rollout that fails can be rolled back without them.
+            if (isDirect && run.hosts !== undefined) await recordHostSteps(run);
+            if (isDirect) await holdCertificates(run);
+          },
+        }),
+      ),
     );
   // Pulumi's engine reports its rollout only after objects have changed.
   if (!isDirect) await holdCertificates(run);

@@ -80,5 +80,7 @@ async function runAhead(
   if (other !== undefined) return `pod ${other.metadata.name}`;
   const own = pods.find(({ metadata }) => metadata.labels?.["batch.kubernetes.io/job-name"] === name);
   const isExcluded = statusOf(own).conditions?.some(({ message = "" }) => message.includes("anti-affinity"));
-  return isExcluded === true ? "another drill on its node" : undefined;
+  return isExcluded === true && own?.metadata.labels?.[drillLabel] !== undefined
+    ? "another drill on its node"
+    : undefined;
 }

@@ -30,6 +30,7 @@ export {
 export {
   type BackedUpService,
   backupOfLabel,
+  backupTaskLabel,
   boundedName,
   type ClaimBackup,
   claimBackup,

@@ -151,6 +151,12 @@ export const restoreJobName = (claim: string): string => boundedName(`restore-${
 /** Label of the Jobs and pods of backups, drills and restores: the name of their service. */
 export const backupOfLabel = "quorum.dev/backup-of";
 
+/**
+ * Label of the pods from a backup's template that a migration's pod does not exclude. Most have a task that locks no table, such as a
+ * check. The dump before a release must also start beside the stuck migration that the release replaces.
+ */
+export const backupTaskLabel = "quorum.dev/backup-task";
+
 /** Label of the pods of drills, of which a node runs one at a time. */
 export const drillLabel = "quorum.dev/drill";
 

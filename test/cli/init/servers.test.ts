@@ -67,7 +67,7 @@ test("a Compose app and one server become a stack file", async () => {
   expect(readFileSync(file, "utf8")).toMatchInlineSnapshot(`
     "# yaml-language-server: $schema=./node_modules/quorum/stack.schema.json
     config:
-      quorum:edition: 4
+      quorum:edition: 5
       quorum:controlPlane:
         mode: kubeadm
         install: true

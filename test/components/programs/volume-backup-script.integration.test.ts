@@ -155,6 +155,26 @@ describe.skipIf(isMissing(join(resticDirectory, "restic")))("the backup script",
     expect(await succeed("backup")).toContain("saved the files");
   });
 
+  it("restores the dump from before a release, and keeps the first and last attempts after three releases", async () => {
+    const { succeed, run, restic, write, read, at } = openRepository();
+    writeFileSync(at("volume", ".quorum-volume-id"), "same");
+    const attempts = ["2,after=1", "3,after=2", "4,after=2", "5,after=2", "6,after=5"];
+    for (const [index, tags] of attempts.entries()) {
+      write(tags);
+      const time = ["--time", `2020-01-0${index + 1} 00:00:00`];
+      await restic("backup", "--host", "db-data", "--tag", `db/data,before-release-${tags}`, ...time, ".");
+    }
+    write("before 60");
+    await succeed("backup", { RELEASE_TAGS: "before-release-60,after=6" });
+    write("later");
+    await succeed("backup");
+    const left = (await restic("snapshots", "--json")).stdout.match(/(?<=before-release-)\d+/g);
+    expect(left).toEqual(["3", "5", "6", "60"]);
+    await succeed("restore", { SNAPSHOT: "before-release-60", OVERWRITE: "yes" });
+    expect(read()).toBe("before 60");
+    expect((await run("restore", { SNAPSHOT: "before-release-4", OVERWRITE: "yes" })).code).toBe(untouchedExitCode);
+  });
+
   it("keeps the last backup of a volume that --replace gives up, and those of the last two days", async () => {
     const { succeed, restic, write, replaceVolume, at } = openRepository();
     write("old");
