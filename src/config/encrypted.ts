@@ -45,6 +45,10 @@ export function pathPart(name: string): string {
   return /^[A-Za-z_][\w-]*$/.test(name) ? `.${name}` : `[${JSON.stringify(name)}]`;
 }
 
+/** The key at a path in the sections, such as `services.web.args[0]`. */
+export const keyAt = ([section = "", ...names]: ValuePath): string =>
+  section + names.map((name) => (/^\d+$/.test(name) ? `[${name}]` : pathPart(name))).join("");
+
 /** Adds the paths of encrypted values to a stack's values: Pulumi only tells its program which sections have any. */
 export function withEncrypted<Values extends Readonly<Record<string, unknown>>>(
   values: Values,

@@ -191,7 +191,7 @@ const table = {
       ...under("components/platform", "backup-pods data generated-secrets local-path secret- volume-"),
       ...under("src/plan/platform", "claims database-dumps generated-secrets secret-store storage-checks volume-"),
       ...under("src/cli", "commands/backup commands/fill commands/secret"),
-      ...under("src/operations", "backup/ secrets/ records/store deploy/set-secrets"),
+      ...under("src/operations", "backup/ secrets/ records/store deploy/set-secrets deploy/change-passwords"),
       ...under("src", "config/schema/storage engine/inventory/ plan/images/databases plan/workloads/ program/backups"),
     ],
   },

@@ -12,7 +12,7 @@ setting() {
   done
 }
 
-## Like `setting`, but `secret rotate` gives the next value as NEW_<variable>.
+## Like `setting`, but a change of a password gives the next value as NEW_<variable>, with MYSQL for MARIADB.
 next_setting() {
   for name in "$@"; do
     eval "value=\${NEW_$name:-}"
@@ -27,5 +27,7 @@ await_server() { :; }
 release() { :; }
 ## Gives the accounts that the image creates the passwords of `next_setting`.
 set_passwords() { :; }
+## Prints `accepted` or `rejected` for a login with the passwords of NEW_<variable>. It fails if the server does not answer.
+try_passwords() { return 1; }
 ## Logs in over the network, and prints the number of rows of each table.
 count_rows() { :; }

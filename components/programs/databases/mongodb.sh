@@ -53,6 +53,12 @@ set_passwords() {
   js "$change" >/dev/null 2>&1 || ROOT_PASSWORD=$NEXT_PASSWORD js "$change" >&2
 }
 
+try_passwords() {
+  if (ROOT_PASSWORD=$NEXT_PASSWORD js "run({ ping: 1 })") >/dev/null 2>&1; then echo accepted; return; fi
+  ROOT_USER='' js "run({ ping: 1 })" >&2
+  echo rejected
+}
+
 count_rows() {
   js "databases().forEach((name) => db.getSiblingDB(name).getCollectionInfos({ type: 'collection' })
     .filter((one) => !one.name.startsWith('system.'))

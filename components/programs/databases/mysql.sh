@@ -88,8 +88,11 @@ set_password() {
 
 set_passwords() {
   sql --execute='DO 0' 2>/dev/null || MYSQL_PWD=$next_password
+  app_password=$(next_setting MARIADB_PASSWORD MYSQL_PASSWORD)
+  # A change of root's password alone leaves the other account as it is, which may differ from this pod's variable.
+  [ -z "${NEW_MYSQL_ROOT_PASSWORD:-}" ] || app_password=${NEW_MYSQL_PASSWORD:-}
   if [ "$user" = root ]; then
-    statements=$(set_password "$app_user" "$(next_setting MARIADB_PASSWORD MYSQL_PASSWORD)" && set_password root "$next_password") ||
+    statements=$(set_password "$app_user" "$app_password" && set_password root "$next_password") ||
       { echo "root cannot log in with the password of its variable" >&2; return 1; }
   elif [ "$DATABASE" = mariadb ]; then
     statements="SET PASSWORD = PASSWORD($(literal "$next_password"));"
@@ -97,6 +100,23 @@ set_passwords() {
     statements="SET PASSWORD = $(literal "$next_password");"
   fi
   printf '%s\n' "$statements" | apply
+}
+
+## Errors from 2000 on are those of the client, which has not reached the server.
+try_password() {
+  [ -n "$1" ] && [ -n "$2" ] || return 0
+  said=$(user=$1 MYSQL_PWD=$2 sql --execute='DO 0' 2>&1) && return 0
+  case $said in
+    *"ERROR 1"[0-9][0-9][0-9]" "*) answer=rejected ;;
+    *) printf '%s\n' "$said" >&2; return 1 ;;
+  esac
+}
+
+try_passwords() {
+  answer=accepted
+  try_password root "${NEW_MYSQL_ROOT_PASSWORD:-}"
+  try_password "$app_user" "${NEW_MYSQL_PASSWORD:-}"
+  echo "$answer"
 }
 
 count_rows() { generated "SELECT CONCAT('SELECT COUNT(*) FROM ', $(quoted table_schema), '.', $(quoted table_name), ';') $tables"; }

@@ -79,6 +79,13 @@ ALTER ROLE CURRENT_USER PASSWORD :'password';
 SQL
 }
 
+## The pod's own address is one that the image does not trust.
+try_passwords() {
+  PGHOST=${POD_ADDRESS:-$PGHOST}
+  pg_isready >&2 || return 1
+  if PGPASSWORD=$NEW_POSTGRES_PASSWORD sql --command '' 2>/dev/null; then echo accepted; else echo rejected; fi
+}
+
 count_rows() {
   without_timeouts
   names=$(sql --command 'SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate')

@@ -39,7 +39,9 @@ export async function secret(argv: string[]): Promise<number> {
   if (subcommand === "list") await listSecrets(run, options.json, await listValues({ ...given, stack }));
   else {
     await requireAccess(kubectl, await rotationPermissions(run, target));
-    await rotateSecret(run, target, options["secret-only"]);
+    await rotateSecret(run, target, options["secret-only"], async (passwords) =>
+      (await import("../../operations/secrets/password-clients.ts")).nameClients({ ...given, stack }, passwords),
+    );
   }
   return 0;
 }

@@ -9,6 +9,7 @@ import { type ChangePlan, type ObjectChange, planChanges, type PulumiStack } fro
 import { findReruns } from "./failed-jobs.ts";
 import { defaultsOfValues } from "../../config/schema/editions.ts";
 import { isRollback } from "../../config/rollback-run.ts";
+import { refuseRejectedPasswords } from "./rejected-passwords.ts";
 import { refuseTakenRoutes } from "./taken-routes.ts";
 
 /** Plans the changes of a session's objects, including the fields that kubectl added to them and the failed jobs that run again. Changes nothing. */
@@ -31,6 +32,7 @@ export async function planStack(
     isRollback(session.config.values),
   );
   await refuseTakenRoutes(kubectl, home, plan.changes);
+  await refuseRejectedPasswords(session, kubectl, waves, plan);
   const found = await findKubectlFields(kubectl, plan.changes);
   const areRemoved = defaultsOfValues(session.config.values).removesKubectlFields;
   const reruns = await findReruns(kubectl, plan.changes);

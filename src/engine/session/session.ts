@@ -94,6 +94,8 @@ export interface Session {
   readonly lacksTimeoutOption?: boolean | undefined;
   /** `--allow-empty-volumes`. @default false */
   readonly allowsEmpty?: boolean | undefined;
+  /** `--secret-only`: whether a database may keep its password although its variable changes. @default false */
+  readonly isSecretOnly?: boolean | undefined;
   /** Cluster reads cached by `lookAhead`. @default an `up` reads everything */
   readonly recent?: CachingKubectl | undefined;
   /** Receives resources that only the Pulumi CLI can create, during a preview. @default such a program is rejected */

@@ -1,3 +1,4 @@
+import { isInitialPassword } from "../../plan/platform/index.ts";
 import { secretIn, shellQuote, valueAt, withoutEmptyFields } from "../../plan/util/index.ts";
 import type { Environments } from "../compose/compose-environment.ts";
 import { stringsOf, type Typed } from "../compose/compose-file.ts";
@@ -122,7 +123,9 @@ function secretsOf(
   const reportCommitted = (name: string): void =>
     report(
       service.name,
-      "the value of {} is committed, so it is no secret; replace a placeholder with: npx quorum secret set",
+      isInitialPassword(name)
+        ? "the value of {} is committed, so it is no secret; replace it, and its copies in clients, in one step: npx quorum secret set --env-file FILE"
+        : "the value of {} is committed, so it is no secret; replace a placeholder with: npx quorum secret set",
       name,
     );
 

@@ -2,7 +2,7 @@ import { randomText } from "../../../components/programs/generate-secrets.mjs";
 import type { Config } from "../../config/parse.ts";
 import type { DatabaseEngine } from "../../plan/images/index.ts";
 import { boundedName, generatedLabel, type GeneratedSecretSettings, volumeBackups } from "../../plan/platform/index.ts";
-import { didYouMean, list, mapValues, parseJson } from "../../plan/util/index.ts";
+import { didYouMean, list, mapOf, mapValues, parseJson } from "../../plan/util/index.ts";
 import { entryOf } from "../gitops/entries.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { getMany, getOne, type KubectlCaller } from "../../engine/kubernetes/read-objects.ts";
@@ -63,10 +63,16 @@ export function secretRunOf(
  * passed as arguments. After an interruption, run it again.
  *
  * @param secretOnly whether servers may keep the old value
+ * @param nameClients gets the passwords that servers had, before the Secret loses them
  * @throws with the existing secrets, if the name is not one of them or the secret does not exist yet; if a server has stored a value that
  * cannot be changed there; if pods do not start with the new values
  */
-export async function rotateSecret(run: SecretRun, name: string, secretOnly = false): Promise<void> {
+export async function rotateSecret(
+  run: SecretRun,
+  name: string,
+  secretOnly = false,
+  nameClients?: (passwords: readonly string[]) => Promise<void>,
+): Promise<void> {
   const { kubectl, log } = run;
   const { namespace, settings } = find(run, name);
   const existing = await kubectl.call(["get", "secret", name, "-n", namespace, "--ignore-not-found", "-o", "name"]);
@@ -96,6 +102,11 @@ export async function rotateSecret(run: SecretRun, name: string, secretOnly = fa
       mapValues(data, (value) => Buffer.from(value, "base64").toString()),
       log,
     );
+  }
+  if (stored.length > 0 && nameClients !== undefined) {
+    const old = mapOf((await getOne(kubectl, "secret", namespace, name))?.["data"]);
+    const replaced = stored.map(({ key }) => key).filter((key) => key in old && old[key] !== data[key]);
+    await nameClients(replaced.map((key) => Buffer.from(String(old[key]), "base64").toString()));
   }
   for (const item of namespaces) {
     await writeSecret(kubectl, name, item, data);
@@ -210,7 +221,7 @@ function find({ secrets, namespaces, stack }: SecretRun, name: string) {
   const names = Object.keys(secrets);
   const near = didYouMean(name, names);
   throw new Error(
-    `"${name}" is not in quorum:security.generatedSecrets of stack ${stack}; ${near === undefined ? `there ${names.length === 1 ? "is" : "are"} ${list(names) || "none"}` : `did you mean ${near}?`}`,
+    `"${name}" is not in quorum:security.generatedSecrets of stack ${stack}; ${near === undefined ? `there ${names.length === 1 ? "is" : "are"} ${list(names) || "none"}; change a value that you have given with npx quorum secret set` : `did you mean ${near}?`}`,
   );
 }
 

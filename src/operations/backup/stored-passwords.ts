@@ -1,8 +1,7 @@
-import { knownImages } from "../../config/read-known-images.ts";
 import { type DatabaseEngine, databaseOf } from "../../plan/images/index.ts";
-import { databaseScript, isInitialPassword } from "../../plan/platform/index.ts";
-import { lines, shellQuote } from "../../plan/util/index.ts";
-import { type LivePodSpec, specOf, statusOf, templateOf } from "../../engine/kubernetes/live-fields.ts";
+import { isInitialPassword } from "../../plan/platform/index.ts";
+import { setPasswords } from "../../engine/kubernetes/database-logins.ts";
+import { type LivePodSpec, specOf, templateOf } from "../../engine/kubernetes/live-fields.ts";
 import { getMany, type KubectlCaller } from "../../engine/kubernetes/read-objects.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { secretReads } from "./secret-usage.ts";
@@ -89,30 +88,8 @@ export async function changePasswords(
 ): Promise<void> {
   for (const all of Map.groupBy(passwords, ({ container }) => container).values()) {
     const [{ workload, container, engine }] = all as [StoredPassword & { engine: DatabaseEngine }];
-    const { name, namespace = "default" } = workload.metadata;
-    const { selector, replicas = 1 } = specOf(workload);
-    const labels = Object.entries(selector?.matchLabels ?? {}).map((label) => label.join("="));
-    const pods = (await getMany(kubectl, "pods", namespace, labels.join(","))).filter(
-      (pod) => statusOf(pod).phase === "Running" && pod.metadata.deletionTimestamp === undefined,
-    );
-    if (pods.length < Math.max(1, replicas))
-      throw new Error(
-        `${name} has ${pods.length} running pods of ${replicas}; start them all, and run the command again`,
-      );
-    const script = lines(
-      `export DATABASE=${engine} DATABASE_HOST=127.0.0.1 DATABASE_PORT=${container.ports?.[0]?.containerPort ?? defaultPort(engine)}`,
-      ...all.map(({ variable = "", key }) => `NEW_${variable}=${shellQuote(values[key] ?? "")}`),
-      databaseScript(engine),
-      "set_passwords </dev/null",
-    );
-    for (const pod of pods) {
-      const exec = ["exec", "-i", "-n", namespace, pod.metadata.name, "-c", container.name, "--", "sh", "-s"];
-      await kubectl.call(exec, { input: script, timeoutSeconds: 300 });
-    }
-    log(`${namespace}/${name}: the database has the new password`);
+    const byVariable = Object.fromEntries(all.map(({ variable = "", key }) => [variable, values[key] ?? ""]));
+    await setPasswords(kubectl, { workload, container: container.name, engine }, byVariable);
+    log(`${workload.metadata.namespace ?? "default"}/${workload.metadata.name}: the database has the new password`);
   }
 }
-
-/** Port of an engine's official image. */
-const defaultPort = (engine: DatabaseEngine): number | undefined =>
-  knownImages()[engine === "mongodb" ? "mongo" : engine]?.port;

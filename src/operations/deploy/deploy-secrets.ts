@@ -51,6 +51,12 @@ export async function requireSecretAccess(run: Run<Flags<"stage">>, all: readonl
   }
 }
 
+/** Changes nothing. @throws if `deploySecrets` would refuse to deploy the release that serves */
+export async function checkDeployable(run: Run, values: readonly NewValue[]): Promise<void> {
+  if ((await usedValues(await openStore(run.stack), values)).length === 0) return;
+  await (await import("../releases/serving-app.ts")).readServingApp({ ...run, log: () => undefined });
+}
+
 async function usedValues(store: StackStore, values: readonly NewValue[]): Promise<NewValue[]> {
   const deployed = (await releasedSecrets(store)).find(({ release }) => hasServed(release));
   return values.filter(({ key }) => deployed?.secrets.some((secret) => secret.key === key));

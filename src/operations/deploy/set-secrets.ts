@@ -20,7 +20,8 @@ import { clusterForm, secretsOf, staysOnMachine, storeNamespaceOf, withValues } 
 import { openStore, type StackStore } from "../secrets/stack-store.ts";
 import { nextValue, updateStore } from "../records/store.ts";
 import { reachCluster, unreadHosts } from "../stack/reach-cluster.ts";
-import { deploySecrets, refuseOldValues, requireSecretAccess } from "./deploy-secrets.ts";
+import { changingPasswords, replacingLocalPasswords } from "./change-passwords.ts";
+import { checkDeployable, deploySecrets, refuseOldValues, requireSecretAccess } from "./deploy-secrets.ts";
 import { requireAccess } from "../../engine/kubernetes/require-access.ts";
 import { secretStoreName } from "../../plan/platform/index.ts";
 import { checkNewCertificates } from "../secrets/check-certificates.ts";
@@ -39,19 +40,29 @@ export async function setSecrets(given: Run<SetArguments>, name: string): Promis
   const up = `npx quorum up --stack ${given.stack.name}`;
   if (engine.engine === "cli" && engine.backend === "user") {
     const mayHavePods = hasCluster && !(engine.isNew && engine.isUnchecked);
-    if (mayHavePods) await requireSecretAccess({ ...given, engine }, values);
-    await encrypt(given, engine, values);
-    if (!mayHavePods) return given.log(`no pod has changed; run ${up}`);
+    if (!mayHavePods) {
+      await encrypt(given, engine, values);
+      return given.log(`no pod has changed; run ${up}`);
+    }
+    const run = { ...given, engine };
+    await requireSecretAccess(run, values);
+    await changingPasswords(run, values, {
+      check: () => checkDeployable(run, values),
+      save: () => encrypt(given, engine, values),
+    });
     return deploySecrets({ ...given, engine: { ...engine, isNew: false }, stack: given.stack.reload() }, values, up);
   }
   if (values.every(staysOnMachine)) return writeLocal(given, values, "as only the machine that deploys uses it");
   if (isEncrypting(given.stack.config().delivery.secrets)) {
-    writeLocal(given, values, "from which npx quorum render --for encrypts it");
-    if (hasCluster) await refuseOldValues(given, values, "render the stack, and deliver that");
-    return;
+    const save = (): void => writeLocal(given, values, "from which npx quorum render --for encrypts it");
+    if (!hasCluster) return replacingLocalPasswords(given, values, save);
+    await changingPasswords(given, values, { save });
+    return refuseOldValues(given, values, "render the stack, and deliver that");
   }
   if (!hasCluster) {
-    writeLocal(given, values, "as this checkout has no cluster for the stack yet; up takes it from there");
+    await replacingLocalPasswords(given, values, () =>
+      writeLocal(given, values, "as this checkout has no cluster for the stack yet; up takes it from there"),
+    );
     const unread = await unreadHosts(given);
     if (unread === undefined) return;
     const doubt = `if the stack is deployed, it keeps its values, as ${unread}`;
@@ -65,7 +76,14 @@ export async function setSecrets(given: Run<SetArguments>, name: string): Promis
   const run = ensureOwner({ ...given, engine });
   await requireSecretAccess(run, values);
   const store = await openStore(run.stack);
-  const outside = await storeValues(run, store, values);
+  const namespaces = [...new Set(values.flatMap((secret) => storeNamespaceOf(secret, store.config) ?? []))];
+  const outside = await changingPasswords(run, values, {
+    check: async () => {
+      await requireStores(store, namespaces);
+      await checkDeployable(run, values);
+    },
+    save: () => storeValues(run, store, values),
+  });
   if (outside.length > 0)
     writeLocal(run, outside, "as the cluster's store does not keep this kind of secret; keep a copy");
   const stored = values.filter((value) => !outside.includes(value));

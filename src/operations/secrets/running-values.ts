@@ -143,7 +143,8 @@ export async function secretsChangedBy(run: Run, kubectl: Kubectl, secrets: read
   return desired.filter(changes).map(nameOf);
 }
 
-async function render(run: Run, stack: Stack, inPlace = false): Promise<KubeObject[]> {
+/** The objects of a stack, which is rendered without any output. */
+export async function render(run: Run, stack: Stack, inPlace = false): Promise<KubeObject[]> {
   const session = await openSession({ ...run, stack, log: () => undefined }, "available");
   const values = { ...session.config.values, ...(inPlace && secretsInPlace) };
   const rendered = await renderObjects({ ...session, config: { ...session.config, values } });

@@ -211,6 +211,7 @@ export async function openSession(run: Run, secrets: "required" | "available" = 
     targets: options.targets ?? [],
     checkEngine: run.engine?.isUnchecked === true ? (kubectl) => refuseOtherEngine(run, kubectl) : undefined,
     allowsEmpty: options["allow-empty-volumes"],
+    isSecretOnly: options["secret-only"],
     loadsInto: stack.options.loadsInto,
     ownHosts: config.controlPlane.mode === "kubeadm" && config.controlPlane.local,
     pushed: (image) => attachDocuments(image, log),

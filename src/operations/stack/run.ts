@@ -25,6 +25,7 @@ export interface StackArguments {
   readonly hasTimeout?: boolean;
   readonly yes?: boolean | undefined;
   readonly "allow-empty-volumes"?: boolean | undefined;
+  readonly "secret-only"?: boolean | undefined;
 }
 
 /** Arguments that are off unless the user sets them. */

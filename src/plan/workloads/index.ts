@@ -13,6 +13,7 @@ export {
   usedClaims,
   volumeNameOf,
 } from "./data-changes.ts";
+export { type DatabasePassword, databasePasswords, isPasswordName, sharesData } from "./database-passwords.ts";
 export { consentKey } from "./data-consent.ts";
 export {
   replicasAnnotation,

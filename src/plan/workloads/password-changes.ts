@@ -93,10 +93,10 @@ function replacedInputs({ from, to }: ContainerChange): [old: Input, input: Inpu
   });
 }
 
-const textAt = (value: unknown, path: string): string | undefined =>
+export const textAt = (value: unknown, path: string): string | undefined =>
   [valueAt(value, path.split("."))].find((item) => typeof item === "string");
 
-function containerOf({ workload, container }: ClaimUser): Readonly<Record<string, unknown>> {
+export function containerOf({ workload, container }: ClaimUser): Readonly<Record<string, unknown>> {
   const containers = listOf(valueAt(workload, ["spec", "template", "spec", "containers"]));
   return mapOf(containers.find((item) => textAt(item, "name") === container));
 }

@@ -114,7 +114,7 @@ test("a Compose app and one server become a stack file", async () => {
           resources: { memoryMiB: 128, memoryLimitMiB: 4096 }
           calls: [web, db]
         # TODO: the value of POSTGRES_PASSWORD is committed, so it is no secret;
-        #   replace a placeholder with: npx quorum secret set
+        #   replace it, and its copies in clients, in one step: npx quorum secret set --env-file FILE
         db:
           image: postgres:18
           secrets: { env: { POSTGRES_PASSWORD: { secure: unset } } }
