@@ -2,7 +2,12 @@ import { keyAt } from "../../config/encrypted.ts";
 import { parseValue } from "../../config/parse.ts";
 import { isRollback } from "../../config/rollback-run.ts";
 import { type Problem, problemAt, shellQuote, stringsIn } from "../../plan/util/index.ts";
-import { type DatabasePassword, databasePasswords, sharesData } from "../../plan/workloads/index.ts";
+import {
+  type DatabasePassword,
+  databasePasswords,
+  type DeployedPassword,
+  deployedPassword,
+} from "../../plan/workloads/index.ts";
 import { refuseChanges } from "../inventory/data-guards.ts";
 import { mayHaveStarted, tryPasswords } from "../kubernetes/database-logins.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
@@ -45,14 +50,14 @@ export async function refuseRejectedPasswords(
   const running = [...(await kubectl.get(servers.map(identityOf))), ...replaced];
   if (running.length === 0) return;
   const live = [...running, ...(await kubectl.get([...running, ...servers].flatMap(filesOf)))];
-  const before = databasePasswords(live);
   const after = databasePasswords([...live.filter((object) => !changedKeys.has(keyOfObject(object))), ...changed]);
   const problems: Problem[] = [];
   for (const next of after) {
-    const old = before.find((each) => each.account === next.account && sharesData(each, next));
+    const old = deployedPassword(next, live);
     // A preview has placeholders for the secrets that it may not read.
-    if (old?.value === undefined || next.value === undefined || next.value.includes("unset:")) continue;
-    if (old.value === next.value || isConfirmed(session, old, next)) continue;
+    if (old === undefined || next.value === undefined || next.value.includes("unset:")) continue;
+    if ((old.value === undefined && !old.isMissing) || old.value === next.value || isConfirmed(session, old, next))
+      continue;
     const problem = await problemOf(session, kubectl, old, next);
     if (problem !== undefined) problems.push(problem);
   }
@@ -68,12 +73,13 @@ function isConfirmed({ config }: Session, old: Password, next: Password): boolea
 async function problemOf(
   session: Session,
   kubectl: Kubectl,
-  old: Password,
+  old: DeployedPassword<KubeObject>,
   next: Password,
 ): Promise<Problem | undefined> {
   const { engine, account } = old;
   const login = engine && (await tryPasswords(kubectl, { ...old, engine }, { [account]: next.value ?? "" }));
-  if (login === "accepted" || (login !== "rejected" && !(await mayHaveStarted(kubectl, old)))) return undefined;
+  if (login === "accepted") return undefined;
+  if (login !== "rejected" && (old.isMissing || !(await mayHaveStarted(kubectl, old)))) return undefined;
   const subject = describe(identityOf(next.workload));
   const statement = `would get another ${next.variable}`;
   const confirm = `confirm that with a new text in annotations: { ${changedAnnotation}: "${new Date().toISOString().slice(0, 16)}" }`;

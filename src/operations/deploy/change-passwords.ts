@@ -6,7 +6,12 @@ import { getMany } from "../../engine/kubernetes/read-objects.ts";
 import { byHandPage, filesOf } from "../../engine/planner/rejected-passwords.ts";
 import { type KubeObject, keyOfObject } from "../../engine/runtime/objects.ts";
 import { list, stringsIn, valueAt } from "../../plan/util/index.ts";
-import { type DatabasePassword, databasePasswords, isPasswordName, sharesData } from "../../plan/workloads/index.ts";
+import {
+  type DatabasePassword,
+  databasePasswords,
+  deployedPassword,
+  isPasswordName,
+} from "../../plan/workloads/index.ts";
 import { ExitError, Interrupted } from "../../system/errors.ts";
 import { LocalSecrets } from "../records/local-secrets.ts";
 import { placeholdersFor, secretsOf, withValues } from "../records/secret-keys.ts";
@@ -27,7 +32,8 @@ interface DeclaredPassword extends DatabasePassword<KubeObject> {
 interface NewPassword extends DeclaredPassword {
   /** The value of the server's variable, or the stored one if the server is not deployed. */
   readonly old: string | undefined;
-  readonly isDeployed: boolean;
+  /** `added`: the deployed server lacks the variable. */
+  readonly state: "deployed" | "added" | "not deployed";
 }
 
 /** The new passwords of one server. They change together, as one account may log in to change the other. */
@@ -127,7 +133,7 @@ function mayBePassword({ stack }: Run, { path: [section, name = ""] }: NewValue)
   return words.includes("mountPath") && words.some(isPasswordName);
 }
 
-/** The same passwords as the cluster has them. A variable that a deployed server lacks replaces no password. */
+/** The same passwords as the cluster has them. */
 async function findServers(
   { stack }: Run,
   desired: readonly DeclaredPassword[],
@@ -135,22 +141,21 @@ async function findServers(
   const { kubectl, values: stored } = await openStore(stack);
   const passwords: NewPassword[] = [];
   for (const next of desired) {
-    const { key, value, account, container } = next;
+    const { key, value, container } = next;
     const { name, namespace = "default" } = next.workload.metadata;
     const workloads = await getMany(kubectl, "deployments,statefulsets", namespace, `${stackLabel}=${stack.name}`);
     const isNamed = ({ metadata }: KubeObject): boolean => metadata.name === name;
     const servers = [...databasePasswords(workloads).map(({ workload }) => workload), ...workloads.filter(isNamed)];
     const files = await kubectl.get([...new Set(servers)].flatMap(filesOf));
-    // The checkout may give the server another name or another volume than it has now.
-    const live = databasePasswords([...workloads, ...files]).find(
-      (each) =>
-        each.account === account &&
-        (sharesData(each, next) || (isNamed(each.workload) && each.container === container)),
-    );
-    if (live !== undefined) passwords.push({ ...live, key, value, old: live.value, isDeployed: true });
+    const objects = [...workloads, ...files];
+    // The checkout may give the server another volume than it has now.
+    const named = databasePasswords(objects).find((each) => isNamed(each.workload) && each.container === container);
+    const live = deployedPassword({ ...next, locations: [...next.locations, ...(named?.locations ?? [])] }, objects);
+    if (live !== undefined)
+      passwords.push({ ...live, key, value, old: live.value, state: live.isMissing ? "added" : "deployed" });
     else if (!workloads.some(isNamed)) {
       const old = (stored.get(key) ?? new LocalSecrets(stack).find(key))?.value;
-      passwords.push({ ...next, old, isDeployed: false });
+      passwords.push({ ...next, old, state: "not deployed" });
     }
   }
   return { kubectl, passwords };
@@ -165,13 +170,14 @@ async function toChange({ options, stack }: SetRun, kubectl: Kubectl, all: Serve
       refusedExitCode,
     );
   };
-  const fixed = all.find((each) => each.engine === undefined && isNew(each));
+  const replaces = (each: NewPassword): boolean => isNew(each) && each.state !== "added";
+  const fixed = all.find((each) => each.engine === undefined && replaces(each));
   await refuse(fixed, "where quorum cannot change it", "change it in the server, and then add --secret-only");
   const [first, ...others] = all.filter(({ engine }) => engine !== undefined);
   if (first?.engine === undefined) return [];
   const server: Server = [first, ...others];
   const changed = server.find(isNew);
-  if (!first.isDeployed) {
+  if (first.state === "not deployed") {
     const up = `deploy it with its present password (npx quorum up --stack ${stack.name}), and set the new one then`;
     await refuse(changed, "and the database is not deployed", `${up}; ${otherwise}`);
     return [];
@@ -181,7 +187,7 @@ async function toChange({ options, stack }: SetRun, kubectl: Kubectl, all: Serve
     throw new Error(`the value of ${broken.key} has a line break, but a database's password is one line; remove it`);
   const login = await tryPasswords(kubectl, { ...first, engine: first.engine }, valuesOf(server));
   if (typeof login === "object")
-    await refuse(changed, `and the database cannot be asked (${login.unknown})`, otherwise);
+    await refuse(server.find(replaces), `and the database cannot be asked (${login.unknown})`, otherwise);
   else if (options.stage !== true) return login === "rejected" || changed !== undefined ? [server] : [];
   else if (login === "rejected")
     await refuse(changed, "and --stage does not change it there", "run the command without --stage");

@@ -39,9 +39,24 @@ const servers: readonly { variable: RegExp; port: number; directory: string; eng
 export const isPasswordName = (variable: string): boolean =>
   /_PASS(WORD)?(_FILE)?$/.test(variable) && !/RANDOM|EMPTY|ONETIME/.test(variable);
 
-/** Whether the servers of two passwords have the same data. */
-export const sharesData = (a: DatabasePassword, b: DatabasePassword): boolean =>
-  a.locations.some((location) => b.locations.includes(location));
+/** A password as a deployed server has it. */
+export interface DeployedPassword<Workload> extends DatabasePassword<Workload> {
+  /** Whether the server lacks the variable. It may then never have started, as most images require one. */
+  readonly isMissing: boolean;
+}
+
+/** The password of the same account in the same data among the deployed objects; undefined if no server has these data. */
+export function deployedPassword<Item extends ChartObject>(
+  next: DatabasePassword,
+  live: readonly Item[],
+): DeployedPassword<Item> | undefined {
+  const sharesData = ({ locations }: Pick<DatabasePassword, "locations">): boolean =>
+    locations.some((location) => next.locations.includes(location));
+  const same = databasePasswords(live).find((each) => each.account === next.account && sharesData(each));
+  if (same !== undefined) return { ...same, isMissing: false };
+  const user = claimUsers(live, {}).find((each) => each.container === next.container && sharesData(dataOf(each)));
+  return user && { ...next, workload: user.workload as Item, value: undefined, isMissing: true };
+}
 
 /** The passwords of the servers among these objects, with their values from the Secrets and ConfigMaps among them. */
 export function databasePasswords<Item extends ChartObject>(objects: readonly Item[]): DatabasePassword<Item>[] {

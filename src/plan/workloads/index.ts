@@ -13,7 +13,13 @@ export {
   usedClaims,
   volumeNameOf,
 } from "./data-changes.ts";
-export { type DatabasePassword, databasePasswords, isPasswordName, sharesData } from "./database-passwords.ts";
+export {
+  type DatabasePassword,
+  databasePasswords,
+  type DeployedPassword,
+  deployedPassword,
+  isPasswordName,
+} from "./database-passwords.ts";
 export { consentKey } from "./data-consent.ts";
 export {
   replicasAnnotation,

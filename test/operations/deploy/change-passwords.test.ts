@@ -27,10 +27,17 @@ interface Clone {
   readonly env?: Readonly<Record<string, string>>;
 }
 
+interface Server {
+  password: string;
+  scripts: number;
+  /** The error for a call of kubectl, or for a script's task. */
+  fault: (call: string) => string | undefined;
+}
+
 /** A deployed stack whose database has the password `pw/1`, and answers the scripts in its pod. No command may show a password. */
 async function shop(db: object = postgres, first = "POSTGRES_PASSWORD=pw/1") {
   const cluster = new StoredCluster(temporaryDirectory());
-  const server = { password: "pw/1", scripts: 0, fault: (_: string): string | undefined => undefined };
+  const server: Server = { password: "pw/1", scripts: 0, fault: () => undefined };
   await serveProgram("kubectl", "-f -", (args, input): Response => {
     expect(args.join()).not.toMatch(/pw(\/|%2F)\d/);
     const task = args.includes("exec") ? (/^(\w+) <\/dev\/null\s*$(?![^])/m.exec(input)?.[1] ?? "") : undefined;
@@ -164,16 +171,17 @@ test("a value that Pulumi has encrypted is refused by up, and changed by secret 
   const decrypted = { db: { ...postgres, secrets: { env: { POSTGRES_PASSWORD: "pw/2" } } } };
   const config = JSON.stringify({ "quorum:services": { value: JSON.stringify(decrypted), secret: true } });
   fakePulumi({ "config set": `echo "$5" >>${calls}`, "config --json": `echo '${config}'`, up: `echo up >>${calls}` });
-  const db = { ...postgres, secrets: { env: { POSTGRES_PASSWORD: { secure: "v1:c3RhbGU=:c3RhbGU=" } } } };
-  const clone = { db, env: { PULUMI_BACKEND_URL: "s3://state" } };
+  const encrypted = { secure: "v1:c3RhbGU=:c3RhbGU=" };
+  const db = { ...postgres, secrets: { env: { POSTGRES_PASSWORD: encrypted } } };
+  const services = { db, web: { ...web, secrets: { env: { DATABASE_URL: encrypted } } } };
+  const clone = { sections: { services }, env: { PULUMI_BACKEND_URL: "s3://state" } };
   expectOutput(await run("up --engine cli", clone), "which the database rejects", 3);
   expectOutput(await set("POSTGRES_PASSWORD=pw/2", " --engine cli", clone), /encrypted into[^]*still in service web/);
+  const before = readFileSync(calls, "utf8");
+  expect(before).toContain(key);
   stop();
   expectOutput(await set("POSTGRES_PASSWORD=pw/3", " --engine cli", clone), "nothing was stored", 3);
-  expect([server.password, readFileSync(calls, "utf8")]).toEqual([
-    "pw/2",
-    expect.stringMatching(`^quorum:${key}\n(up\n)+$`),
-  ]);
+  expect([server.password, readFileSync(calls, "utf8")]).toEqual(["pw/2", before]);
 });
 
 test("a rollback does not return to a plain password that the database no longer has", async () => {
@@ -182,6 +190,17 @@ test("a rollback does not return to a plain password that the database no longer
   server.password = "second";
   expectOutput(await run("up", { db: db("second") }), "release 2 is deployed");
   expectOutput(await run("rollback", { db: db("second") }), /which the database rejects.*by hand/, 3);
+});
+
+test("a first password of a database is set in it too, unless it has not started without one", async () => {
+  const { server, run, set, stop } = await shop({ ...postgres, secrets: {} }, "");
+  const clone = { db: postgres };
+  expectOutput(await run("up", { ...clone, env: variable("pw/2") }), "which the database rejects", 3);
+  expectOutput(await set("POSTGRES_PASSWORD=pw/2", "", clone), "the database has the new password");
+  expect(server.password).toBe("pw/2");
+  stop();
+  expectOutput(await set("POSTGRES_PASSWORD=pw/3", "", clone), "stored in namespace apps");
+  expectOutput(await run("up", clone), "release 2 is deployed");
 });
 
 test("a password in a file changes too", async () => {
