@@ -162,7 +162,7 @@ async function findServers(
 }
 
 /** @returns the server if its passwords must be changed @throws if they cannot be */
-async function toChange({ options, stack }: SetRun, kubectl: Kubectl, all: Server): Promise<Server[]> {
+async function toChange({ options, stack, log }: SetRun, kubectl: Kubectl, all: Server): Promise<Server[]> {
   const refuse = async (password: NewPassword | undefined, rule: string, fix: string): Promise<void> => {
     if (password === undefined || !(await mayHaveStarted(kubectl, password))) return;
     throw new ExitError(
@@ -186,9 +186,11 @@ async function toChange({ options, stack }: SetRun, kubectl: Kubectl, all: Serve
   if (broken !== undefined)
     throw new Error(`the value of ${broken.key} has a line break, but a database's password is one line; remove it`);
   const login = await tryPasswords(kubectl, { ...first, engine: first.engine }, valuesOf(server));
-  if (typeof login === "object")
+  if (typeof login === "object") {
     await refuse(server.find(replaces), `and the database cannot be asked (${login.unknown})`, otherwise);
-  else if (options.stage !== true) return login === "rejected" || changed !== undefined ? [server] : [];
+    if (changed === undefined)
+      log(`warning: ${nameOf(first)} may have another password, but cannot be asked (${login.unknown})`);
+  } else if (options.stage !== true) return login === "rejected" || changed !== undefined ? [server] : [];
   else if (login === "rejected")
     await refuse(changed, "and --stage does not change it there", "run the command without --stage");
   return [];
