@@ -192,6 +192,7 @@ function environment(
     KEEP_DAILY: String(keep.daily),
     KEEP_WEEKLY: String(keep.weekly),
     KEEP_MONTHLY: String(keep.monthly),
+    PRUNE: args.prune === false ? "no" : "yes",
     RESTIC_PASSWORD_FILE: `${settingsPath}/password`,
     PROGRESS_SECONDS: "10",
     TMPDIR: "/tmp",

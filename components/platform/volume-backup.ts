@@ -45,6 +45,8 @@ export interface VolumeBackupArgs {
   readonly timeZone?: string;
   /** Backups of each claim that are kept. @default 3 last, 7 daily, 4 weekly, 6 monthly */
   readonly keep?: { readonly last: number; readonly daily: number; readonly weekly: number; readonly monthly: number };
+  /** Whether each run deletes the backups that `keep` does not cover. @default true */
+  readonly prune?: boolean | undefined;
   /** Percentage of the repository's data that each run reads and verifies, 0 to 100. @default 5 */
   readonly checkPercent?: number;
   /** Whether each run reads a clone of the claim, which a CSI driver creates: a consistent point in time, on any node. @default false */

@@ -4,6 +4,7 @@
 ##
 ## Older backups are removed last, once the new one is written and the repository is checked: a run that fails anywhere leaves all of them.
 ## A snapshot that lacks files is marked, so that it replaces no complete one. docs/runbooks/volume-backup.md lists the tags.
+## The store may refuse any deletion, so each goes through `deleting`, and no result depends on one.
 ## A restore deletes nothing until it has read both the snapshot to restore and a new one of the volume's content.
 set -eu
 data=${VOLUME_PATH:-@data@}
@@ -13,6 +14,7 @@ PATH=$work/bin:$PATH
 export TZ=UTC
 created=
 lost=
+refused=
 say() { echo "volume-backup: $*"; }
 ## A volume that an earlier restore has left incomplete does not count as untouched.
 fail() {
@@ -34,6 +36,21 @@ content() { ls -A "$data" | grep -vxF -e lost+found -e @marker@ -e @id@ || true;
 
 ## Exit code 11: the repository is locked, perhaps by a run that was killed.
 locking() { restic "$@" || { code=$?; [ "$code" -eq 11 ] || return "$code"; restic unlock && restic "$@"; }; }
+
+## Runs a command of restic that deletes files, unless pruning is off or the store has refused that. It must follow a backup of the same
+## run: a store that cannot even delete locks still has the lock of that, so it gets no exclusive lock, which would stop all later backups.
+deleting() {
+  [ "${PRUNE:-yes}" = yes ] && [ -z "$refused" ] || return 0
+  code=0
+  locking "$@" >"$work/deleted" 2>&1 || code=$?
+  sed '/^Remove(<.*>) failed/q' "$work/deleted"
+  # restic can exit with 0 although it has left a snapshot as it was.
+  if grep -q '^Remove(<.*>) failed' "$work/deleted"; then
+    refused=yes
+  elif [ "$code" -ne 0 ] || grep -q '^unable to ' "$work/deleted"; then
+    return 1
+  fi
+}
 
 ## A snapshot is one line of JSON.
 field() { printf '%s\n' "$1" | sed -n "s/.*\"$2\":\"\([^\"]*\)\".*/\1/p"; }
@@ -67,10 +84,38 @@ with_timeout() {
   return "$status"
 }
 
-## Oldest first.
+## Oldest first. The marks go to their own file, each as its tag, the ID of the marked snapshot, and its own ID.
 list_snapshots() {
   : >"$work/snapshots"
-  with_timeout snapshots --json --no-lock && sed 's/{"time"/\n&/g' "$work/output" >"$work/snapshots"
+  : >"$work/marks"
+  with_timeout snapshots --json --no-lock || return
+  sed 's/{"time"/\n&/g' "$work/output" >"$work/listed"
+  sed -n 's/.*"tags":\["mark","\([a-z-]*\)=\([0-9a-f]\{8,\}\)".*"id":"\([0-9a-f]*\)".*/\1 \2 \3/p' "$work/listed" >"$work/marks"
+  sed -n 's|^incomplete \([^ ]*\).*|/"id":"\1/s/"tags":[^]]*/"tags":["incomplete"/|p' "$work/marks" >"$work/edits"
+  sed -e '/"tags":\["mark",/d' -f "$work/edits" "$work/listed" >"$work/snapshots"
+}
+
+## `restic tag` deletes the snapshot that it changes, so a small snapshot stands for the tag until that succeeds. $1: the tag, $2: the ID
+mark() {
+  ! grep -q "^$1 $2" "$work/marks" || return 0
+  snapshot "mark,$1=$2" --stdin-filename mark --stdin-from-command -- echo "$1 $2" >/dev/null
+  list_snapshots
+}
+
+## Turns the marks into tags, by which restic decides what it keeps. A refused attempt has left a tagged copy beside the original.
+apply_marks() {
+  while read -r kind marked self; do
+    if ! grep -q "\"id\":\"$marked" "$work/snapshots"; then
+      :
+    elif grep -q "\"original\":\"$marked" "$work/snapshots"; then
+      deleting forget --quiet "$marked" || return
+    elif [ "$kind" = incomplete ]; then
+      deleting tag --quiet --set incomplete "$marked" || return
+    else
+      deleting tag --quiet --add "$kind" "$marked" || return
+    fi
+    deleting forget --quiet "$self" || return
+  done <"$work/marks"
 }
 
 ## Fails if there is a repository, or if the store rejects the request.
@@ -138,7 +183,7 @@ identify_volume() {
     { echo "$id" >"$WRITABLE_PATH/@id@"; } 2>/dev/null || id=
   fi
   if [ "$other" != no ]; then
-    locking tag --quiet --add previous-volume "$(field "$last" id)"
+    mark previous-volume "$(field "$last" id)"
     say "the latest backup of the previous volume is kept, with the tag previous-volume"
   fi
 }
@@ -198,16 +243,19 @@ spared_tags() {
 
 ## Each call of restic derives the key again, which takes half a second.
 remove_old() {
+  apply_marks
   for kind in incomplete before-restore; do
-    [ "$(tagged "\"$kind\"" | wc -l)" -le 3 ] || locking forget --host "$HOST_TAG" --tag "$kind" --group-by host --keep-last 3 --keep-within 48h
+    [ "$(tagged "\"$kind\"" | wc -l)" -le 3 ] || deleting forget --host "$HOST_TAG" --tag "$kind" --group-by host --keep-last 3 --keep-within 48h
   done
   [ "$(tagged / | wc -l)" -ge "$KEEP_LAST" ] || return 0
   # With claimName, earlier snapshots can have another SERVICE/VOLUME.
   set -- --tag "$VOLUME_TAG"
   for name in $(tagged / | sed 's/.*"tags":\[\([^]]*\).*/\1/' | tr -d '"' | tr , '\n' | grep / | sort -u); do set -- "$@" --tag "$name"; done
   for name in $(spared_tags); do set -- "$@" --keep-tag "$name"; done
-  locking forget --host "$HOST_TAG" "$@" --group-by host --prune --keep-within 48h --keep-tag previous-volume \
+  deleting forget --host "$HOST_TAG" "$@" --group-by host --keep-within 48h --keep-tag previous-volume \
     --keep-last "$KEEP_LAST" --keep-daily "$KEEP_DAILY" --keep-weekly "$KEEP_WEEKLY" --keep-monthly "$KEEP_MONTHLY"
+  # `forget --prune` would go on to delete the data of snapshots that the store has kept.
+  ! grep -qs '^remove [0-9]* snapshots' "$work/deleted" || deleting prune
 }
 
 backup() {
@@ -222,7 +270,8 @@ backup() {
   status=0
   if [ -n "${DATABASE:-}" ]; then back_up_dump || status=$?; else back_up_files "$VOLUME_TAG" || status=$?; fi
   if [ "$status" -eq 3 ]; then
-    locking tag --set incomplete "$(saved_id)"
+    mark incomplete "$(saved_id)"
+    apply_marks
     # The unreadable files may be in the repository already, where they could be damaged.
     check_repository
     fail 1 "some data could not be read, so the snapshot is marked as incomplete; older ones are kept"
@@ -230,7 +279,8 @@ backup() {
   [ "$status" -eq 0 ] || fail 1 "the backup failed with exit code $status, so there is no new snapshot; older ones are kept"
   # A deployment waits for this run, so the next scheduled one checks and prunes.
   [ -n "${RELEASE_TAGS:-}" ] || { check_repository; remove_old; }
-  if [ -n "${DATABASE:-}" ]; then say "saved a dump of the database"; else say "saved the files"; fi
+  note=${refused:+; warning: the store refuses to delete older backups, so it grows: set quorum:backup.prune to false, or allow its key to delete}
+  if [ -n "${DATABASE:-}" ]; then say "saved a dump of the database$note"; else say "saved the files$note"; fi
 }
 
 ## Sets `chosen` to the snapshot that SNAPSHOT names.
@@ -286,7 +336,7 @@ save_before_restore() {
   [ ! -e "$marker" ] || kinds="before-restore,resumed"
   { save_secrets && back_up_files "$kinds"; } || fail @untouched@ "the current content could not be backed up, so nothing is replaced"
   is_readable "$(saved_id)" "$secrets" || {
-    locking forget --quiet "$(saved_id)" || true
+    deleting forget --quiet "$(saved_id)" || true
     fail @untouched@ "the repository is damaged, and the backup of the current content cannot be read, so nothing is replaced: restore into an empty claim with --into CLAIM"
   }
   say "snapshot $(saved_id) has the content from before this run, and is readable"

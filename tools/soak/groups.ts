@@ -86,6 +86,7 @@ const table = {
     paths: [
       ...ingress,
       ...["data/rules/", "components/programs/etcd-care/", "tools/package/", "Pulumi.prod.yaml"],
+      "components/programs/volume-backup.sh",
       ...under("examples", "eks/ hetzner/"),
       ...under(
         "src",

@@ -62,6 +62,9 @@ export const backupSchema = mapping({
   })
     .prefault({})
     .describe("Retention of the backups of each volume. Those of the last 48 hours are always kept."),
+  prune: flag()
+    .default(true)
+    .describe("Whether backups that `keep` does not cover are deleted. Turn it off for a store that refuses deletion."),
   beforeMigrations: flag()
     .optional()
     .describe(

@@ -1,107 +1,22 @@
-import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { runProcess } from "../../../src/system/process.ts";
 import {
-  databaseScript,
-  type DumpCommands,
   lostBackupsExitCode,
   newVolumeExitCode,
   partialDrillExitCode,
   untouchedExitCode,
-  volumeBackupScript,
 } from "../../../src/plan/platform/index.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { resticDirectory } from "../../support/real-restic.ts";
-import { packageRoot } from "../../../src/system/paths.ts";
+import { large, openRepository, shell, type Variables } from "../../support/restic-repository.ts";
 import { isMissing } from "../../support/missing-program.ts";
+import { blockWith } from "../../support/code-blocks.ts";
+import { serveAppendOnly, serveBucket, versitygw, withoutDeletion } from "../../support/stores.ts";
 import { hasNamespaces, isolated } from "../../support/linux-namespaces.ts";
-
-type Variables = Readonly<Record<string, string>>;
-
-const released = (release: string) => join(packageRoot, "test/fixtures/volume-backups", release);
-
-/** Content that does not compress, so that its pack is the largest. */
-const large = () => randomBytes(150_000).toString("base64");
-
-const damages = {
-  "a missing pack": (file: string) => rmSync(file),
-  "two wrong bytes": (file: string) => {
-    const bytes = readFileSync(file);
-    bytes.writeUInt16BE(bytes.readUInt16BE(50_000) ^ 0xffff, 50_000);
-    rmSync(file);
-    writeFileSync(file, bytes);
-  },
-};
-
-/**
- * The script with the real restic, on directories of this machine.
- *
- * @param parts what the repository starts with. @default a key, which is quicker to derive than that of a new repository
- */
-function openRepository(release = "8f6fe22a", parts = ["config", "keys"]) {
-  const directory = temporaryDirectory();
-  const at = (...path: string[]) => join(directory, ...path);
-  writeFileSync(at("script.sh"), volumeBackupScript);
-  writeFileSync(at("password"), "correct horse battery staple");
-  for (const name of ["tmp", "volume"]) mkdirSync(at(name));
-  for (const part of parts) cpSync(join(released(release), part), at("prod.db-data", part), { recursive: true });
-  const env = {
-    PATH: `${resticDirectory}:${process.env["PATH"] ?? ""}`,
-    RESTIC_REPOSITORY: at("prod.db-data"),
-    RESTIC_PASSWORD_FILE: at("password"),
-    REPORT_PATH: at("report"),
-    TMPDIR: at("tmp"),
-    VOLUME_PATH: at("volume"),
-    WRITABLE_PATH: at("volume"),
-    OPEN_SECONDS: "1000",
-    ...{ HOST_TAG: "db-data", VOLUME_TAG: "db/data", SNAPSHOT: "latest", OVERWRITE: "no", CHECK_PERCENT: "0" },
-    ...{ KEEP_LAST: "1", KEEP_DAILY: "0", KEEP_WEEKLY: "0", KEEP_MONTHLY: "0" },
-  };
-  const run = async (MODE: string, more: Variables = {}, ...step: string[]) => {
-    const { code, stdout, stderr } = await runProcess("sh", [at("script.sh"), ...step], {
-      env: { ...env, MODE, ...more },
-    });
-    return { code, said: stdout + stderr };
-  };
-  const succeed = async (...words: Parameters<typeof run>) => {
-    const { code, said } = await run(...words);
-    expect(code, said).toBe(0);
-    return said;
-  };
-  const restic = (...words: string[]) => runProcess(join(resticDirectory, "restic"), words, { env, cwd: at("volume") });
-  return {
-    at,
-    env,
-    run,
-    succeed,
-    restic,
-    write: (text: string) => writeFileSync(at("volume", "orders"), text),
-    read: () => readFileSync(at("volume", "orders"), "utf8"),
-    replaceVolume: () => {
-      rmSync(at("volume"), { recursive: true });
-      mkdirSync(at("volume"));
-    },
-    snapshots: () => readdirSync(at("prod.db-data", "snapshots")).sort(),
-    /** Damages the packs that have file contents of at least `large`'s size. */
-    damage: (how: keyof typeof damages) => {
-      const packs = readdirSync(at("prod.db-data", "data"), { recursive: true, withFileTypes: true })
-        .filter((one) => one.isFile())
-        .map((one) => join(one.parentPath, one.name))
-        .filter((file) => readFileSync(file).length > 100_000);
-      expect(packs).not.toEqual([]);
-      packs.forEach(damages[how]);
-    },
-    database: (commands: Partial<DumpCommands>): Variables => {
-      writeFileSync(at("database.sh"), databaseScript({ dump: ["false"], load: ["false"], ...commands }));
-      return { DATABASE: "custom", DATABASE_SCRIPT: at("database.sh") };
-    },
-  };
-}
 
 describe.skipIf(isMissing(join(resticDirectory, "restic")))("the backup script", () => {
   it("lists the snapshots as JSON, on its last line", async () => {
@@ -283,7 +198,7 @@ describe.skipIf(isMissing(join(resticDirectory, "restic")))("the backup script",
     expect(code).toBe(lostBackupsExitCode);
     expect(snapshots()).toHaveLength(1);
     await succeed("backup");
-    await succeed("backup", { RESTIC_REPOSITORY: at("moved"), FIRST_BACKUP: "yes" });
+    await succeed("backup", { RESTIC_REPOSITORY: at("moved"), FIRST_BACKUP: "yes", TMPDIR: temporaryDirectory() });
   });
 
   it("does not take a snapshot that is dated in the future for the latest", async () => {
@@ -433,5 +348,94 @@ describe.skipIf(!hasNamespaces || isMissing(join(resticDirectory, "restic")))("a
     expect(drill(repository, 4, growing)).toEqual(ended(partialDrillExitCode, /copy was stopped.*\n.*is readable/));
     const failing = loading("head -c 5000000 /dev/zero >table; false");
     expect(drill(repository, 4, failing)).toEqual(ended(1, /the dump was not loaded/));
+  });
+});
+
+describe.skipIf([join(resticDirectory, "restic"), versitygw, "rclone"].some(isMissing))("a protected store", () => {
+  type Repository = ReturnType<typeof openRepository>;
+
+  /** Moves a repository into a bucket. @returns the variables of the bucket's owner */
+  async function inBucket({ env, at }: Repository, policy: Parameters<typeof serveBucket>[0]) {
+    const bucket = await serveBucket(policy);
+    const path = "quorum-prod/volumes/prod.db-data";
+    Object.assign(env, { RESTIC_REPOSITORY: `s3:${bucket.url}/${path}` }, bucket.variablesOf("server"));
+    const owner = { ...env, ...bucket.variablesOf("owner") };
+    await shell(`rclone copy ${at("prod.db-data")} store:${path}`, owner);
+    return { owner };
+  }
+
+  async function appendOnly({ env, at }: Repository) {
+    const owner = { ...env };
+    env.RESTIC_REPOSITORY = `${await serveAppendOnly(at())}/prod.db-data`;
+    return { owner };
+  }
+
+  /** Adds two backups of another volume, which have expired. */
+  async function withOldBackups(): Promise<Repository> {
+    const repository = openRepository();
+    repository.write("old");
+    const tags = ["--host", "db-data", "--tag", "db/data,format=2,volume=old"];
+    for (const day of ["01", "02"])
+      await repository.restic("backup", ...tags, "--time", `2020-01-${day} 00:00:00`, ".");
+    return repository;
+  }
+
+  async function oldBackups({ restic }: Repository): Promise<string[]> {
+    const all = JSON.parse((await restic("snapshots", "--json", "--no-lock")).stdout) as { time: string }[];
+    return [...new Set(all.flatMap(({ time }) => /^2020-01-\d\d/.exec(time) ?? []))];
+  }
+
+  /** Makes a backup that lacks a file, as restic reports it. */
+  async function backUpIncompletely({ at, env, run }: Repository, more: Variables = {}): Promise<void> {
+    mkdirSync(at("lossy"));
+    const script = `#!/bin/sh\n${resticDirectory}/restic "$@" || exit\ncase "$*" in backup*' .') exit 3 ;; esac\n`;
+    writeFileSync(at("lossy", "restic"), script, { mode: 0o755 });
+    expect(await run("backup", { ...more, PATH: `${at("lossy")}:${env.PATH}` })).toMatchObject({
+      code: 1,
+      said: expect.stringContaining("the snapshot is marked as incomplete"),
+    });
+  }
+
+  it.each([
+    ["an append-only server", appendOnly],
+    ["a key that deletes only locks", (repository: Repository) => inBucket(repository, withoutDeletion("*/locks/*"))],
+    ["a key that deletes nothing", (repository: Repository) => inBucket(repository, withoutDeletion())],
+  ])("takes backups and gives them back, with %s", async (_, protect) => {
+    const repository = await withOldBackups();
+    const { succeed, write, read, env } = repository;
+    const { owner } = await protect(repository);
+    write("complete");
+    expect(await succeed("backup", { REPLACE: "yes" })).toMatch(/saved the files; warning: .*quorum:backup\.prune/);
+    expect(await succeed("backup", { PRUNE: "no" })).toMatch(/saved the files$/m);
+    write("lacks a file");
+    await backUpIncompletely(repository);
+    await succeed("restore", { OVERWRITE: "yes" });
+    expect(read()).toBe("complete");
+    await succeed("check");
+    const scratch = temporaryDirectory();
+    expect(await succeed("drill", { VOLUME_PATH: scratch })).toMatch(/restored files match|partial drill/);
+    expect(await oldBackups(repository)).toEqual(["2020-01-01", "2020-01-02"]);
+
+    const manual = blockWith("docs/clusters/recovery.md", "restic forget").replace(/^export .*/, "");
+    const [, id = ""] = /previous-volume=(\w+)/.exec(await shell("restic snapshots --no-lock", env)) ?? [];
+    await shell(manual.replace("restic forget", `restic tag --add previous-volume ${id}\n$&`), owner);
+    expect(await oldBackups(repository)).toEqual(["2020-01-02"]);
+    await succeed("restore", { OVERWRITE: "yes" });
+    expect(read()).toBe("complete");
+  });
+
+  it("keeps what was marked while pruning was off, once it is on", async () => {
+    const repository = await withOldBackups();
+    const { succeed, run, restic } = repository;
+    await succeed("backup", { REPLACE: "yes", PRUNE: "no" });
+    await backUpIncompletely(repository, { PRUNE: "no" });
+    expect(await oldBackups(repository)).toEqual(["2020-01-01", "2020-01-02"]);
+    const SNAPSHOT =
+      /"short_id":"(\w+)"/.exec((await restic("snapshots", "--json", "--tag", "mark")).stdout)?.[1] ?? "";
+    expect((await run("restore", { SNAPSHOT, OVERWRITE: "yes" })).said).toContain(`there is no snapshot ${SNAPSHOT}`);
+    expect(await succeed("backup")).toContain("total prune");
+    const left = JSON.parse((await restic("snapshots", "--json")).stdout) as { tags: string[] }[];
+    expect(left.map(({ tags }) => tags[0])).toEqual(["db/data", "db/data", "incomplete", "db/data"]);
+    expect(await oldBackups(repository)).toEqual(["2020-01-02"]);
   });
 });
