@@ -25,7 +25,7 @@ export const backupFiles = ["backup.mjs", "age.mjs", "archive.mjs", "etcd.mjs", 
 /**
  * Backups of etcd, and of /etc/kubernetes on a control-plane host: CAs, keys, the keys of encryption at rest, kubeadm's
  * configuration and manifests. Each run creates one archive, verifies it, encrypts it to public keys whose private halves
- * are not in the cluster, and stores it. An archive in a remote store gets its final name only after it has been read back.
+ * are not in the cluster, and stores it. An archive is listed only after it has been read back from the store.
  *
  * Its pod reads every key of the control plane: anyone who can create pods in its namespace can do the same.
  */
@@ -50,6 +50,7 @@ export class EtcdBackup extends pulumi.ComponentResource {
           endpoints,
           recipients,
           keep,
+          ...(args.prune === false && { prune: false }),
           tls: {
             ca: `${pki}/etcd/ca.crt`,
             cert: `${pki}/apiserver-etcd-client.crt`,

@@ -7,6 +7,8 @@ export interface BackupProgramSettings {
   readonly endpoints: readonly string[];
   readonly recipients: readonly string[];
   readonly keep: { readonly last: number; readonly days: number };
+  /** @default true */
+  readonly prune?: boolean | undefined;
   readonly work: string;
   /** Folder that has the host's `kubernetes` in it. */
   readonly etc: string;

@@ -91,22 +91,31 @@ async function clearLeftovers(store, cluster, now) {
   }
 }
 
+/** How S3 and a file system refuse a deletion. */
+const refusal = /AccessDenied|Forbidden|\bE(ACCES|PERM|ROFS)\b/;
+
+/** The new archive is stored, so a store that refuses deletion does not fail the run. */
+function warnIfRefused(error) {
+  if (!refusal.test(error.message)) throw error;
+  say(
+    "warning: the store refuses to delete older archives, so it grows: set quorum:controlPlane.etcd.backup.prune to false, or allow its key to delete",
+  );
+}
+
 /** Deletes old archives, but none while there are far fewer keys than recently, as they may be needed for a restore. */
 async function prune(store, cluster, keep, { keys, peak }, now) {
   const archives = await archivesOf(store, cluster);
   if (keys < peak.keys * leastShare) {
     say(`older archives are kept: this one has ${keys} keys, and that of ${peak.time} had ${peak.keys}`);
-    return archives;
+    return;
   }
-  const gone = surplus(archives, keep, now);
-  for (const { name } of gone) {
+  for (const { name } of surplus(archives, keep, now)) {
     // The description first: archives without one are ignored.
     await store.remove(`${name}.json`);
     await store.remove(name);
     say(`deleted ${name}`);
   }
   await clearLeftovers(store, cluster, now);
-  return archives.filter((archive) => !gone.includes(archive));
 }
 
 /** The recent maximum of keys, from the description of an archive. An unreadable one must not prevent a new backup. */
@@ -175,7 +184,9 @@ export async function backup(settings, { programs, client, store, now = new Date
     putFile(join(state, "archive-key.json"), JSON.stringify({ name, key: fileKey.toString("base64") }), 0o600);
   await store.put(`${name}.json`, beside, await fileSum(beside));
   say(`stored ${name}, ${packed.size} bytes, in ${store.where}`);
-  const kept = await prune(store, cluster, keep, { keys: snapshot.keys, peak }, now);
+  if (settings.prune !== false)
+    await prune(store, cluster, keep, { keys: snapshot.keys, peak }, now).catch(warnIfRefused);
+  const kept = await archivesOf(store, cluster);
   return {
     time: seconds(now),
     revision: snapshot.revision,

@@ -60,7 +60,7 @@ function folderStore(folder) {
   };
 }
 
-/** Renames objects to their final names once they are verified. Object stores have no partial objects. */
+/** Writes objects under their final names, as renaming one deletes it, which the key may not be allowed to. */
 function remoteStore(remote, rclone) {
   const at = (name) => `${remote.replace(/\/+$/, "")}/${name}`;
   const call = (...args) =>
@@ -83,6 +83,7 @@ function remoteStore(remote, rclone) {
     for await (const part of read(name)) sum.update(part);
     return sum.digest("hex");
   };
+  const remove = async (name) => void (await call("deletefile", at(name)));
   return {
     where: remote,
     list: async () => {
@@ -92,12 +93,13 @@ function remoteStore(remote, rclone) {
     read: async (name) => read(name),
     text: async (name) => Buffer.concat(await read(name).toArray()).toString("utf8"),
     put: async (name, file, sum) => {
-      await call("copyto", file, at(`${name}${partEnding}`));
-      if ((await sumOf(`${name}${partEnding}`)) !== sum)
-        throw new Error(`${name} differs after writing it to the store`);
-      await call("moveto", at(`${name}${partEnding}`), at(name));
+      await call("copyto", file, at(name));
+      if ((await sumOf(name)) === sum) return;
+      // If the store keeps a damaged archive, that gets no description, and so is not listed.
+      await remove(name).catch(() => undefined);
+      throw new Error(`${name} differs after writing it to the store`);
     },
-    remove: async (name) => void (await call("deletefile", at(name))),
+    remove,
   };
 }
 

@@ -73,6 +73,11 @@ export const etcdBackup = mapping({
   })
     .prefault({})
     .describe("Retention of the archives."),
+  prune: flag()
+    .default(true)
+    .describe(
+      "Whether archives that `keep` does not cover are deleted. Turn it off for a store that refuses deletion.",
+    ),
 });
 
 /** Defragmentation of etcd's members. */

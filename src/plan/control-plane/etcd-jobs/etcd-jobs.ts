@@ -59,6 +59,8 @@ export interface EtcdBackupSettings<Text = string> extends Timed {
   readonly store: ArchiveStore<Text>;
   /** Retention: the latest `last` archives, and of the others one per day until it is `days` old. */
   readonly keep: { readonly last: number; readonly days: number };
+  /** Whether each run deletes the archives that `keep` does not cover. @default true */
+  readonly prune?: boolean | undefined;
 }
 
 export interface EtcdMaintenanceSettings extends Timed {

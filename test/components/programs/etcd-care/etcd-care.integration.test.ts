@@ -22,13 +22,15 @@ import { archivesOf, openStore } from "../../../../components/programs/etcd-care
 import { archiveSource, openArchive } from "../../../../src/operations/backup/etcd-archive.ts";
 import { temporaryDirectory } from "../../../support/temporary-files.ts";
 import { freePort } from "../../../support/free-port.ts";
+import { isMissing } from "../../../support/missing-program.ts";
+import { guidePolicy, serveBucket, versitygw, withoutDeletion } from "../../../support/stores.ts";
 import { lacksEtcd, programs, RealEtcd } from "./real-etcd.ts";
 
 const site = makeIdentity();
 const cluster = "care";
 
 /** A host with files in /etc/kubernetes, and a backup store. */
-function world(etcd: Pick<RealEtcd, "endpoints">, directory: string) {
+function world(etcd: Pick<RealEtcd, "endpoints">, directory: string, remote?: string) {
   const at = (name: string) => {
     mkdirSync(join(directory, name), { recursive: true });
     return join(directory, name);
@@ -49,7 +51,7 @@ function world(etcd: Pick<RealEtcd, "endpoints">, directory: string) {
   };
   const keyFile = join(directory, "site.key");
   writeFileSync(keyFile, `${site.identity}\n`);
-  const store = openStore({ STORE_FOLDER: storeFolder });
+  const store = openStore(remote === undefined ? { STORE_FOLDER: storeFolder } : { STORE_REMOTE: remote });
   let time = new Date("2026-11-23T10:00:00Z").getTime();
   return {
     settings,
@@ -185,6 +187,24 @@ describe.skipIf(lacksEtcd())("with a real etcd", () => {
     etcd.fill(0, 300);
     await here.backUp();
     expect(await archives()).toBe(2);
+  });
+
+  it.skipIf([versitygw, "rclone"].some(isMissing))("a key that cannot delete stores archives", async () => {
+    const bucket = await serveBucket(withoutDeletion());
+    for (const [name, value] of Object.entries(bucket.variablesOf("server"))) vi.stubEnv(name, value);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const remote = world(etcd, temporaryDirectory(), "store:quorum-prod/etcd");
+    const keep = { last: 1, days: 0 };
+    const warnings = () => vi.mocked(console.log).mock.calls.filter(([line]) => /backup\.prune/.test(String(line)));
+    await remote.backUp({ keep });
+    expect(await remote.backUp({ keep, prune: false })).toMatchObject({ archives: 2 });
+    expect(warnings()).toHaveLength(0);
+    const made = await remote.backUp({ keep });
+    expect(made).toMatchObject({ archives: 3 });
+    expect(warnings()).toHaveLength(1);
+    expect(await remote.drill(await remote.newest())).toMatchObject({ snapshot: { keys: made.keys } });
+    await bucket.setPolicy(guidePolicy());
+    expect(await remote.backUp({ keep })).toMatchObject({ archives: 1 });
   });
 
   it("an archive without recipients is unencrypted, and the restore drill reads it", async () => {

@@ -23,7 +23,7 @@ describe.skipIf(isMissing("rclone"))("archives stored through rclone", () => {
     await expect(store.put("bad.tar", file, "0".repeat(64))).rejects.toThrow("differs after writing it to the store");
     expect(readdirSync(directory)).not.toContain("bad.tar");
     await store.remove(name);
-    expect(readdirSync(directory).sort()).toEqual(["bad.tar.part", `${name}.json`]);
+    expect(readdirSync(directory).sort()).toEqual([`${name}.json`]);
     await expect(store.text(name)).rejects.toThrow(`${name} cannot be read from the store`);
     vi.unstubAllEnvs();
   });
