@@ -3,6 +3,8 @@ import type * as pulumi from "@pulumi/pulumi";
 import {
   backupMountPath,
   type ClaimBackup,
+  copiedSecretsInBackup,
+  copiedSecretsName,
   drillLabel,
   secretStoreEntry,
   secretStoreInBackup,
@@ -127,8 +129,14 @@ function savedSecrets({ generatedSecrets: secrets = [], secretStore }: VolumeBac
   const generated = secrets.map(({ name, keys }) => ({
     secret: { name, items: keys.map((key) => ({ key, path: `${name}/${key}` })) },
   }));
-  const stored = { optional: true, items: [{ key: secretStoreEntry, path: secretStoreInBackup }] };
-  const sources = [...generated, ...(secretStore === undefined ? [] : [{ secret: { name: secretStore, ...stored } }])];
+  const store = (name: string, path: string) => ({
+    secret: { name, optional: true, items: [{ key: secretStoreEntry, path }] },
+  });
+  const stores =
+    secretStore === undefined
+      ? []
+      : [store(secretStore, secretStoreInBackup), store(copiedSecretsName(secretStore), copiedSecretsInBackup)];
+  const sources = [...generated, ...stores];
   if (sources.length === 0) return [];
   const source = { projected: { defaultMode: 0o440, sources } };
   return [{ name: "generated-secrets", mountPath: secretsPath, readOnly: true, source }];

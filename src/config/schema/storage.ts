@@ -65,6 +65,11 @@ export const backupSchema = mapping({
   prune: flag()
     .default(true)
     .describe("Whether backups that `keep` does not cover are deleted. Turn it off for a store that refuses deletion."),
+  allSecrets: flag()
+    .default(false)
+    .describe(
+      "Whether backups also have the secrets of other sections than services and jobs, such as those of alert receivers. Everyone who can create pods beside the volumes can then read them.",
+    ),
   beforeMigrations: flag()
     .optional()
     .describe(

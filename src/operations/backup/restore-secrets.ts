@@ -9,6 +9,7 @@ import { scriptCommand } from "../../../components/platform/backup-pods.ts";
 import { templateOf } from "../../engine/kubernetes/live-fields.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
 import { printLine } from "../../system/output.ts";
+import { parseSavedSecrets } from "../secrets/read-backup.ts";
 import { restoreStore } from "../secrets/restore-store.ts";
 import { namespacesOfSecret, type Restarted, restartUsers, secretRunOf, writeSecret } from "./generated-secrets.ts";
 import { runningPod } from "../jobs/job-end.ts";
@@ -110,7 +111,7 @@ async function savedSecrets(
     const text = await kubectl.call(["exec", "-n", namespace, pod, "-c", container, "--", ...command], {
       timeoutSeconds: options.timeoutSeconds,
     });
-    return new Map(text.split("\n").map((line) => line.split(" ") as [string, string]));
+    return parseSavedSecrets(text);
   } finally {
     await kubectl.call(["delete", "job", job.metadata.name, "-n", namespace, "--wait=false"]);
   }

@@ -8,6 +8,8 @@ import { chooseCluster } from "../stack/choose-cluster.ts";
 import { checkCheckout, previewCheckout } from "../releases/check-checkout.ts";
 import { guardEphemeral } from "../releases/ephemeral-guard.ts";
 import { chooseSecrets, previewSecrets } from "../secrets/checkout-secrets.ts";
+import { copySecretsForBackups } from "../secrets/copy-secrets.ts";
+import { recoverSecrets } from "../secrets/recover-secrets.ts";
 import * as steps from "./steps.ts";
 import { deferHostSteps, previewDeferredSteps, skipUnchangedHosts } from "./unchanged-hosts.ts";
 import { shareReads } from "../../system/read-proxy.ts";
@@ -59,6 +61,7 @@ const rows: readonly Row[] = [
   { step: steps.checkHandover, except: ["pulumi"], preview: "same" },
   { step: chooseRebuilds, from: newApp, preview: "same" },
   { step: chooseSecrets, from: newApp, except: ["pulumi"], preview: previewSecrets },
+  { step: recoverSecrets, from: newApp, except: ["pulumi"], preview: "same" },
   // Images that already run need no signature, and their registry may have been on the host that is lost.
   { step: steps.verifySignatures, from: [...newApp, "release"], preview: steps.previewSignatures },
   { step: deferHostSteps, only: ["pulumi"], preview: previewDeferredSteps },
@@ -72,6 +75,7 @@ const rows: readonly Row[] = [
   { step: steps.buildBeforeHosts, from: ["checkout"], except: ["pulumi"], preview: "skip" },
   { step: steps.copyPromotedImages, from: ["images"], preview: "skip" },
   { step: steps.apply, preview: "skip" },
+  { step: copySecretsForBackups, except: ["pulumi", "dev"], preview: "skip" },
   { step: shareReleases, isFinal: true, preview: "skip" },
   { step: steps.deleteOldImages, from: newApp, isFinal: true, preview: "skip" },
   { step: steps.printRemainingDifferences, preview: "skip" },

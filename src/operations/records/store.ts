@@ -62,11 +62,10 @@ export async function readStore(kubectl: Kubectl, id: StackId, namespaces: reado
 /** Changes the store of a namespace, which must exist. If another run has written in the meantime, `change` is called again. */
 export async function updateStore(
   kubectl: Kubectl,
-  { stack, owner = "" }: StackId,
+  { stack, owner = "", name = secretStoreName(stack) }: StackId & { readonly name?: string },
   namespace: string,
   change: (values: StoredValues) => StoredValues,
 ): Promise<void> {
-  const name = secretStoreName(stack);
   for (let attempts = 1; ; attempts++) {
     const live = await getOne(kubectl, "secret", namespace, name);
     if (live !== undefined && live.metadata.labels?.[ownerLabel] !== owner)

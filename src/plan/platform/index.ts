@@ -51,4 +51,10 @@ export {
   volumeBackups,
   volumeBackupTimes,
 } from "./volume-backup.ts";
-export { secretStoreEntry, secretStoreInBackup, secretStoreName } from "./secret-store.ts";
+export {
+  copiedSecretsInBackup,
+  copiedSecretsName,
+  secretStoreEntry,
+  secretStoreInBackup,
+  secretStoreName,
+} from "./secret-store.ts";

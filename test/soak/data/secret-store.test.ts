@@ -1,59 +1,74 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { secretVariable } from "../../../src/engine/stack-file/stack-secrets.ts";
 import { ensureImages } from "../../../src/local/local-images.ts";
-import { OwnStack } from "../../e2e/support/own-stack.ts";
-import { kubectl, succeed } from "../../e2e/support/quorum.ts";
+import { clientOf, DatabaseStack, resources } from "../../e2e/support/database-stack.ts";
+import { ensureOfficialImages } from "../../e2e/support/official-images/build.ts";
+import { eventually, kubectl, succeed } from "../../e2e/support/quorum.ts";
 import { type ResticServer, startResticServer } from "../../e2e/support/restic-server.ts";
 
-const stack = new OwnStack("secret-store");
+const image = "postgres:15";
+const unset = { secure: "unset" };
+const client = clientOf(image, {}, { PGHOST: "db", PGUSER: "postgres" });
+const services = {
+  db: {
+    ...{ image, resources, gracePeriodSeconds: 10, env: { PGDATA: "/var/lib/postgresql/data/main" } },
+    secrets: { env: { POSTGRES_PASSWORD: unset } },
+    volumes: { data: { mountPath: "/var/lib/postgresql/data", storageGiB: 1, backup: true } },
+  },
+  app: { ...client, secrets: { ...client.secrets, env: { PGPASSWORD: unset } } },
+  // Its namespace has no volume, and so no backup of its own.
+  worker: { ...client, podSecurity: "baseline", secrets: { env: { KEY: unset } } },
+};
 let server: ResticServer;
+let shop: DatabaseStack;
 
 beforeAll(async () => {
-  await ensureImages(["restic", "busybox"], console.log);
-  server = await startResticServer(18_031);
+  await Promise.all([ensureImages(["restic"], console.log), ensureOfficialImages(["postgres"], console.log)]);
+  server = await startResticServer(18_031, "--append-only");
+  shop = new DatabaseStack("secret-store", server, services);
+  shop.sections = { ...shop.sections, backup: { repository: server.repository, password: unset } };
 });
 
 afterAll(async () => {
-  await stack.down();
+  await shop.lose();
   server.stop();
 });
 
-test("the stored secrets come back from a volume's backup after the namespace is lost", async () => {
-  const unset = { secure: "unset" };
-  const sections = {
-    images: { registry: stack.images["registry"], mirror: stack.images["mirror"], digests: "allowed" },
-    services: {
-      shop: {
-        ...{ image: `${String(stack.images["registry"])}/library/busybox:1.37`, user: 10_001, gracePeriodSeconds: 10 },
-        command: ["sh", "-c", "trap exit TERM; touch /data/orders; sleep 3600 & wait"],
-        secrets: { env: { KEY: unset } },
-        volumes: { data: { mountPath: "/data", storageGiB: 1, backup: true } },
-      },
-    },
-    backup: { repository: server.repository, password: unset },
-  };
-  const flags = stack.flags(sections);
-  const withoutEngine = flags.slice(0, flags.indexOf("--engine"));
-  const upWith = (key: string) =>
-    succeed(["up", ...flags], {
-      QUORUM_SECRET_SERVICES_SHOP_SECRETS_ENV_KEY: key,
-      QUORUM_SECRET_BACKUP_PASSWORD: "kept outside",
-    });
+/** Deploys from a machine that has the password of the backups, and these secrets. */
+async function up(secrets: Readonly<Record<string, string>> = {}): Promise<string> {
+  const all = Object.entries({ ...secrets, "backup.password": "kept outside" });
+  const variables = Object.fromEntries(all.map(([key, value]) => [secretVariable(key), value]));
+  return (await succeed(["up", ...shop.stack.flags(shop.sections)], variables)).stdout;
+}
 
-  await upWith("the only copy");
-  await succeed(["down", ...flags]);
-  await upWith("any value");
-  const { stdout } = await succeed([
-    "backup",
-    "restore",
-    "shop/data",
-    "--overwrite",
-    "--with-secrets",
-    "--yes",
-    ...withoutEngine,
-  ]);
-  expect(stdout).toContain("services.shop.secrets.env.KEY: gets the value of the backup");
-  await succeed(["up", ...flags]);
-  expect(await kubectl(["exec", "-n", stack.apps, "deployment/shop", "--", "sh", "-c", "echo $KEY"])).toContain(
-    "the only copy",
-  );
+const query = (sql: string) => eventually("the app's login", 60, () => shop.inApp(`psql -qtAc "${sql}"`));
+
+test("an append-only store and its password bring back the rows and the secrets of a lost stack", async () => {
+  await up({
+    "services.db.secrets.env.POSTGRES_PASSWORD": "the real password",
+    "services.app.secrets.env.PGPASSWORD": "the real password",
+    "services.worker.secrets.env.KEY": "the only copy",
+  });
+  await query("CREATE TABLE orders AS SELECT generate_series(1, 1000); SELECT 1");
+  await shop.run("backup", "run", "db/data");
+
+  await shop.lose();
+  expect(await up()).toMatch(/services\.worker\.secrets\.env\.KEY: from the backup of[^]*BACKUPS EXIST/);
+  expect(await shop.inApp("printenv PGPASSWORD")).toBe("the real password");
+  const worker = ["exec", "-n", `${shop.stack.apps}-baseline`, "deployment/worker", "--", "printenv", "KEY"];
+  expect((await kubectl(worker)).trim()).toBe("the only copy");
+  expect(await shop.run("backup", "restore", "all", "--overwrite", "--yes")).not.toContain("--with-secrets");
+  expect(await query("SELECT count(*) FROM orders")).toBe("1000");
+  expect(await shop.run("backup", "drill", "db/data")).toContain("1000 rows");
+  await shop.run("backup", "check", "db/data");
+});
+
+test("a new volume continues these backups, and the message names the key that ends the attempts to prune", async () => {
+  await shop.lose();
+  await up();
+  expect(await shop.run("backup", "run", "db/data", "--replace")).toMatch(/saved a dump.*quorum:backup\.prune/);
+  shop.sections = { ...shop.sections, backup: { repository: server.repository, password: unset, prune: false } };
+  await up();
+  expect(await shop.run("backup", "run", "db/data")).toMatch(/saved a dump of the database$/m);
+  expect(await shop.run("backup", "list", "db/data")).toContain("previous-volume");
 });

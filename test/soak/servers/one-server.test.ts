@@ -165,15 +165,15 @@ describe("a Compose app on a server of 4 GiB, by the guide", () => {
     shop = await newClone();
     await moveFirstHost(replacement);
     await shop.setSecrets();
-    for (const [, key = ""] of (await type(`! ${up}`)).matchAll(/^ +(services\.\S+):/gm))
-      await shop.typed(`echo interim-value | npx quorum secret set ${key} --stack prod`);
     const orders = acmeOrders();
-    expect(await type(fromGuide("restore all"))).toContain(`shop.example.com A ${replacement.address}`);
+    const recovery = await type(fromGuide("restore all"));
+    expect(recovery).toMatch(/apiUrl.*: from the backup of/);
+    expect(recovery).toContain(`shop.example.com A ${replacement.address}`);
+    expect(await shop.typed("npx quorum exec web --stack prod -- printenv PAYMENT_KEY")).toBe("key-of-no-bank\n");
     expect(acmeOrders()).toBe(orders);
     pointAt(replacement);
     await type(up);
     expect(acmeOrders()).toBe(orders + 1);
-    expect(await shop.typed("npx quorum exec web --stack prod -- printenv PAYMENT_KEY")).toBe("key-of-no-bank\n");
     await order(100);
   });
 

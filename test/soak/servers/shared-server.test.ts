@@ -102,11 +102,10 @@ test("the server is lost, and the guide brings back every stack with its rows", 
   }
   expect(await shop.shown("! npx quorum up --stack staging")).toContain("deploy the stack that owns it first");
   await shop.shell("rm -f .quorum/secrets.*.yaml");
-  shop.write({ "../interim.env": stagingSecrets.replaceAll(/=.*/g, "=interim-value") });
   for (const stack of ["prod", "staging"]) {
     if (stack === "staging") await shop.shown(fromSharing("quorum inspect"));
     await shop.setSecrets(stack);
-    const steps = `npx quorum secret set --env-file ../interim.env --stack prod\n${fromGuide("restore all")}\n${up}`;
+    const steps = `${fromGuide("restore all")}\n${up}`;
     await shop.shown(steps.replaceAll("prod", stack));
   }
   await blog.shown(`npx quorum inspect --stack prod\n${up}`);

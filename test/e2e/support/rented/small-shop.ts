@@ -2,6 +2,7 @@ import { parse } from "yaml";
 import { file, storeKey } from "./internet.ts";
 import { RentedServer } from "./servers.ts";
 import { packageArchive } from "../../../support/package-archive.ts";
+import { ensureRestic } from "../../../support/real-restic.ts";
 import { guideBlock, ServerOwner } from "./server-owner.ts";
 import { backupDifferences, stackDifferences } from "./differences.ts";
 import { provideServerImages } from "./server-images.ts";
@@ -94,7 +95,7 @@ export class SmallShop extends ServerOwner {
     this.write(files);
     const installed = this.shell(`npm install --prefix ../driver pg@8.23.1 && mv ../driver/node_modules app/vendor
 git init --quiet && npm install -D ${archive ?? (await packageArchive())}`);
-    await Promise.all([installed, provideServerImages()]);
+    await Promise.all([installed, provideServerImages(), ensureRestic(console.log)]);
   }
 
   async adaptStack(): Promise<void> {
@@ -119,16 +120,13 @@ git init --quiet && npm install -D ${archive ?? (await packageArchive())}`);
       "monitoring/alertmanager/unattended": undefined,
       "policy/exceptions/1": undefined,
     });
-    await this.setSecrets();
+    await this.setSecrets("prod", 4);
   }
 
-  async setSecrets(stack = "prod"): Promise<void> {
+  /** @param count of the guide's commands: the first three set the backup's secrets, and the fourth that of the receiver */
+  async setSecrets(stack = "prod", count = 3): Promise<void> {
     const values = ["password-of-the-test-backups", storeKey, storeKey, "http://hooks.example.com/slack"];
-    // Staging inherits the backups, and not the receiver.
-    const lines = fromGuide("secret set")
-      .split("\n", stack === "prod" ? 4 : 3)
-      .join("\n")
-      .replaceAll("prod", stack);
+    const lines = fromGuide("secret set").split("\n", count).join("\n").replaceAll("prod", stack);
     await this.shown(lines.replaceAll(/^/gm, () => `echo ${values.shift() ?? ""} | `));
   }
 
