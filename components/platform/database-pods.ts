@@ -26,7 +26,7 @@ const settingsSources = ["secret", "configMap", "projected", "downwardAPI", "csi
 /** Time for a server to start on restored data, which can include a crash recovery. */
 const startSeconds = 3600;
 /** A load builds indexes in parallel, in up to `maintenance_work_mem` of shared memory. A container has only 64 MiB of that. */
-const sharedMemory: VolumeMount = { name: "shared-memory", mountPath: "/dev/shm" };
+export const sharedMemory: VolumeMount = { name: "shared-memory", mountPath: "/dev/shm" };
 
 /** Key of a database's commands in the ConfigMap. */
 export const scriptKey = ({ app }: ClaimBackup): string => `${app}.sh`;
@@ -186,7 +186,7 @@ function mountsIn({ volumeMounts = [] }: Container, backup: ClaimBackup, server:
 }
 
 /** Arguments of mongod without a replica set, whose members take no writes until someone initiates it. */
-function standalone(words: Container["args"]): Container["args"] {
+export function standalone(words: Container["args"]): Container["args"] {
   const isOption = (word: unknown) => typeof word === "string" && /^--replSet(=|$)/.test(word);
   return (words as pulumi.Input<string>[] | undefined)?.filter(
     (word, index, all) => !isOption(word) && all[index - 1] !== "--replSet",

@@ -243,6 +243,17 @@ export const commands: Readonly<Record<string, Command>> = {
         ignores: ["key"],
         dryRun: omitYes,
       },
+      fetch: {
+        summary: "download the dump of a database from a snapshot",
+        arguments: ["SERVICE/VOLUME"],
+        options: [...inCluster, "snapshot", "from", "to"],
+        meanings: {
+          from: otherBackups,
+          to: { value: "FILE|DIR", help: "a new file, or an existing directory (default: the current one)" },
+          timeout: { help: "how long the download may take (default: until it has made no progress for 300)" },
+        },
+        ignores: [],
+      },
       "list etcd": { summary: "list etcd's archives", options: [...inCluster, "json"] },
       "run etcd": { summary: "back up etcd now", options: inCluster },
       "drill etcd": {
@@ -250,9 +261,9 @@ export const commands: Readonly<Record<string, Command>> = {
         options: [...inCluster, "from", "key"],
         meanings: { from: { value: "FILE", help: "the archive to test on this machine" } },
       },
-      fetch: {
-        summary: "download an archive, by default the latest",
-        arguments: ["etcd", "[ARCHIVE]"],
+      "fetch etcd": {
+        summary: "download an archive of etcd, by default the latest",
+        arguments: ["[ARCHIVE]"],
         options: [...inCluster, "to"],
       },
       open: { summary: "decrypt and unpack an archive of etcd", arguments: ["ARCHIVE"], options: ["key", "to"] },
@@ -518,10 +529,14 @@ export const commands: Readonly<Record<string, Command>> = {
   fill: {
     group: "operations",
     summary:
-      "copy existing files into a volume, such as those of a Compose app; - reads a tar archive from standard input",
-    arguments: ["SERVICE/VOLUME", "DIRECTORY|docker:VOLUME|-"],
-    options: [...inCluster, "overwrite", "yes"],
-    meanings: { yes: runSteps },
+      "copy existing files into a volume, or load a dump into its database; - reads a tar archive or a dump from standard input",
+    arguments: ["SERVICE/VOLUME", "DIRECTORY|docker:VOLUME|DUMP|-"],
+    options: [...inCluster, "into", "overwrite", "yes"],
+    meanings: {
+      yes: runSteps,
+      into: { value: "DATABASE", help: "the database that gets a dump (default: that of the service's variables)" },
+      overwrite: { help: "replace the files that the volume has, or the database of a dump" },
+    },
     dryRun: omitYes,
     load: async () => (await import("./commands/fill.ts")).fill,
   },

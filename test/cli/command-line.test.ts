@@ -92,7 +92,7 @@ describe("positional arguments", () => {
     ["job run", "an argument is missing; usage: job run NAME"],
     ["job run a b", '"b" is not expected; usage: job run NAME'],
     ["handover helm", 'handover does not take "helm"; use argocd, flux, kubectl or quorum'],
-    ["backup fetch db/data", 'backup fetch does not take "db/data"; use etcd'],
+    ["completion fish", 'completion does not take "fish"; use bash or zsh'],
     ["backup restore  --yes", "an argument is empty; "],
     ["supply-chain verify --key k.pem", "--key is not an option of supply-chain verify; "],
     ["control-plane restart --member a", "--member is not an option of control-plane restart; "],

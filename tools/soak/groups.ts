@@ -87,6 +87,7 @@ const table = {
       ...ingress,
       ...["data/rules/", "components/programs/etcd-care/", "tools/package/", "Pulumi.prod.yaml"],
       "components/programs/volume-backup.sh",
+      ...["components/programs/databases/", "src/operations/backup/dump-"],
       ...under("examples", "eks/ hetzner/"),
       ...under(
         "src",

@@ -3,6 +3,7 @@ import { stackBackups } from "../../plan/workloads/index.ts";
 import { type Options, readWords } from "../options/options.ts";
 import { printToStderr } from "../../system/output.ts";
 import { restoreVolumes } from "../../operations/backup/volume-restore.ts";
+import { fetchDump } from "../../operations/backup/dump-fetch.ts";
 import { refuseUnfinishedClaims } from "../../operations/backup/unfinished-restore.ts";
 import { resolveUserPath } from "../../system/user-path.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";
@@ -26,10 +27,10 @@ import {
 import { createRun } from "../create-run.ts";
 import { openStackCluster } from "../../operations/stack/open-cluster.ts";
 
-/** `npx quorum backup list | run | check | drill | restore`: the backups of a stack's volumes. */
+/** `npx quorum backup list | run | check | drill | restore | fetch`: the backups of a stack's volumes. */
 export async function backup(argv: string[]): Promise<number> {
   const { subcommand, words, options } = readWords("backup", argv);
-  const [target = "", archive] = words;
+  const [target = ""] = words;
   const { from, key, to } = options;
   if (subcommand === "keygen") return keygen(resolveUserPath(target));
   if (subcommand === "open") return open(resolveUserPath(target), key, to);
@@ -43,7 +44,7 @@ export async function backup(argv: string[]): Promise<number> {
       printToStderr("warning: --key is ignored without --from FILE, as only a drill on this machine uses your key");
     const run = { ...(await openStackCluster(createRun(options).stack, { mustOwn: true })), options };
     if (subcommand === "list etcd") return listArchives(run);
-    if (subcommand === "fetch") return fetchArchive(run, archive, to);
+    if (subcommand === "fetch etcd") return fetchArchive(run, words[0], to);
     return runTask(run, subcommand === "run etcd" ? "backup" : "drill");
   }
   refuseOptions(target, options);
@@ -63,6 +64,8 @@ export async function backup(argv: string[]): Promise<number> {
         backups.map((each) => `${namespaceOf(config, each)}/${each.claim}`),
       );
       return runAll(run, { mode: "backup", replace: options.replace });
+    case "fetch":
+      return fetchDump(run, { snapshot: options.snapshot ?? "latest", to });
     case "check":
     case "drill":
       return runAll(run, { mode: subcommand });

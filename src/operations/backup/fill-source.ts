@@ -24,15 +24,17 @@ const dockerImage = "busybox:1.37";
 export async function openFillSource(source: string): Promise<FillSource> {
   if (source === "-") {
     if (process.stdin.isTTY)
-      throw new Error("- is a tar archive from stdin; write: tar -C DIRECTORY -cf - . | npx quorum fill …");
+      throw new Error("- is a tar archive or a dump from stdin; write: tar -C DIRECTORY -cf - . | npx quorum fill …");
     return { name: "the archive", open: () => completeArchive(process.stdin) };
   }
   if (source.startsWith("docker:")) return fromDocker(source.slice("docker:".length));
   const directory = resolveUserPath(source);
   if (!existsSync(directory))
-    throw new Error(`${source} does not exist; name a directory, docker:VOLUME, or - for a tar archive`);
+    throw new Error(`${source} does not exist; name a directory, docker:VOLUME, a dump, or - for standard input`);
   if (!statSync(directory).isDirectory())
-    throw new Error(`${source} is a file; name its directory, or send it: tar -cf - FILE | npx quorum fill …`);
+    throw new Error(
+      `${source} is a file; name its directory, or send it: tar -cf - FILE | npx quorum fill …; a dump is loaded only into the data volume of a database (docs/apps/dumps.md#load-a-dump)`,
+    );
   const closed = unreadable(directory);
   if (closed !== undefined)
     throw new Error(

@@ -23,8 +23,9 @@ type Volume = NonNullable<LivePodSpec["volumes"]>[number];
 
 /** The task of a Job that is created from the CronJob of a backup or a drill. */
 export interface VolumeJobRequest {
-  /** `identify` gives a claim its ID, which a backup of a clone cannot. `verify` reads all of a snapshot. */
-  readonly mode: "backup" | "identify" | "verify" | "restore" | "drill" | "check" | "list" | "list_json" | "hold";
+  /** `identify` gives a claim its ID, which a backup of a clone cannot. `verify` reads all of a snapshot. `save` backs up files before `fill`. */
+  readonly mode:
+    "backup" | "identify" | "verify" | "restore" | "drill" | "check" | "list" | "list_json" | "hold" | "fetch" | "save";
   readonly name: string;
   /** @default latest */
   readonly snapshot?: string | undefined;
@@ -41,7 +42,7 @@ export interface VolumeJobRequest {
   readonly release?: { readonly number: number; readonly after: number } | undefined;
   /** When the claim was created. @default unknown */
   readonly claimCreated?: string | undefined;
-  /** With `identify`: labels of the pod that has the claim. @default none */
+  /** With `identify` and `save`: labels of the pod that has the claim. @default none */
   readonly beside?: Readonly<Record<string, string>> | undefined;
   /** Claim to restore into, or to identify. @default the one that is backed up */
   readonly into?: string | undefined;
@@ -78,7 +79,7 @@ export function ownedBy({ metadata }: KubeObject): { readonly ownerReferences: r
 
 /**
  * A Job from the CronJob of a backup or a drill, optionally with another task but the same image, settings and secrets.
- * `restore` and `identify` mount the claim read-write; a backup and a drill have the volume of their CronJob, and the other modes none.
+ * `restore`, `identify` and `save` mount the claim read-write; a backup and a drill have the volume of their CronJob, and the other modes none.
  */
 export function volumeJob(cronJob: KubeObject, request: VolumeJobRequest): KubeObject {
   const { mode, name, overwrite, replace, snapshot, release, sources = [] } = request;
@@ -170,7 +171,7 @@ function withVolume(
   others: readonly Volume[],
 ): LivePodSpec {
   if (mode === "backup" || mode === "drill") return spec;
-  const writes = mode === "restore" || mode === "identify";
+  const writes = mode === "restore" || mode === "identify" || mode === "save";
   const rest = {
     ...withoutKeys<unknown>(spec, "affinity", "nodeSelector"),
     ...(Object.keys(beside).length > 0 && {

@@ -1,6 +1,6 @@
 export { classlessClaims } from "./claims.ts";
 export { viewerAccount } from "./cluster-ui.ts";
-export { type DatabaseDump, databaseVolume } from "./database-dumps.ts";
+export { type DatabaseDump, databaseVolume, dumpedDatabase } from "./database-dumps.ts";
 export * from "./generated-secrets.ts";
 export * from "./harbor.ts";
 export * from "./load-balancer.ts";
@@ -20,6 +20,8 @@ export { safeguardWarnings } from "./safeguards.ts";
 export { storageProblems } from "./storage-checks.ts";
 export * from "./volume-backup-script.ts";
 export {
+  dumpLoadReports,
+  dumpLoadScript,
   fillMountPath,
   isInitialPassword,
   newPasswords,

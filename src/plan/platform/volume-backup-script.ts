@@ -40,17 +40,21 @@ const progressFunctions = shellText("volume-progress.sh", {
   quietSeconds: 12 * 3600,
 });
 const drillFunctions = shellText("volume-drill.sh", { limit: drillDiskPercent, partial: partialDrillExitCode });
+const transferFunctions = shellText("volume-transfer.sh");
 
 /** The script that backup pods run. */
-export const volumeBackupScript = `${progressFunctions}\n${drillFunctions}\n${shellText("volume-backup.sh", {
-  data: backupMountPath,
-  marker: restoreMarker,
-  id: volumeIdFile,
-  format: snapshotFormat,
-  untouched: untouchedExitCode,
-  newVolume: newVolumeExitCode,
-  lostBackups: lostBackupsExitCode,
-})}\n`;
+export const volumeBackupScript = `${progressFunctions}\n${drillFunctions}\n${transferFunctions}\n${shellText(
+  "volume-backup.sh",
+  {
+    data: backupMountPath,
+    marker: restoreMarker,
+    id: volumeIdFile,
+    format: snapshotFormat,
+    untouched: untouchedExitCode,
+    newVolume: newVolumeExitCode,
+    lostBackups: lostBackupsExitCode,
+  },
+)}\n`;
 
 /** Commands of an image that write a consistent dump to standard output, and load it from standard input. */
 export interface DumpCommands {

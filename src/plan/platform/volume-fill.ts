@@ -1,17 +1,29 @@
 import { parseImage, postgresData, postgresHome, postgresRequirements } from "../images/index.ts";
-import { shellText } from "../util/index.ts";
+import { lines, shellText } from "../util/index.ts";
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
-import { untouchedExitCode, volumeIdFile } from "./volume-backup-script.ts";
+import type { DatabaseDump } from "./database-dumps.ts";
+import { databaseScript, drillDiskPercent, untouchedExitCode, volumeIdFile } from "./volume-backup-script.ts";
 
-/** Mount path of a volume while it is filled. */
-export const fillMountPath = "/data";
+/** Mount path of a volume while it is filled. Not /data, below which MongoDB's image has volumes of its own. */
+export const fillMountPath = "/mnt/volume";
 
 /** Script that copies an archive into a volume, with the step as its argument. */
 export const volumeFillScript = shellText("volume-fill.sh", {
   data: fillMountPath,
   id: volumeIdFile,
   untouched: untouchedExitCode,
+  limit: drillDiskPercent,
 });
+
+/** What the script of `dumpLoadScript` reports: the start of lines for the user, its last line, and the exit code that asks for a second attempt. */
+export const dumpLoadReports = { note: "note: ", loaded: "the dump is loaded", again: 75 };
+
+/** Script that loads a dump from standard input into a server on a copy of its volume: components/programs/databases/fill.sh. */
+export function dumpLoadScript(database: DatabaseDump["database"]): string {
+  const own = typeof database === "string" ? [`databases/fill-${database === "mariadb" ? "mysql" : database}.sh`] : [];
+  const functions = ["databases/fill.sh", ...own].map((file) => shellText(file, dumpLoadReports));
+  return lines(databaseScript(database), ...functions, "fill_database");
+}
 
 /** Settings of a service that determine where existing files belong. */
 export interface FilledService extends Slice<ServiceKeys, "image" | "secrets.generated"> {

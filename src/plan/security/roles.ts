@@ -5,7 +5,8 @@ export type Role = (typeof roles)[number];
 const viewer = ["status", "history", "output", "job list"];
 const developer = [
   ...viewer,
-  ...["logs", "open", "exec", "run", "restart", "job run", "alert test", "backup run", "backup check", "backup drill"],
+  ...["logs", "open", "exec", "run", "restart", "job run", "alert test"],
+  ...["backup run", "backup check", "backup drill", "backup fetch"],
 ];
 const operator = [...developer, "secret list", "secret rotate", "secret unset", "secret set --stage"];
 const preview = ["preview", "drift"];

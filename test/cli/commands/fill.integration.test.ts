@@ -27,7 +27,8 @@ describe("fill", () => {
       "quorum:controlPlane": { mode: "existing", context: "c" },
       "quorum:platform": "shared",
       "quorum:images": { registry: "localhost:5001", digests: "allowed" },
-      "quorum:services": { db: { image: "example.com/db:1", volumes: { data: { mountPath: "/d", storageGiB: 1 } } } },
+      // A database's volume takes dumps too, but an archive is still copied.
+      "quorum:services": { db: { image: "mongo:8", volumes: { data: { mountPath: "/data/db", storageGiB: 1 } } } },
     };
     writeFileSync(at("stack.yaml"), stringify({ config }));
     const spec = { nodeName: "n", containers: [], volumes: [{ persistentVolumeClaim: { claimName: "db-data" } }] };
@@ -43,7 +44,7 @@ describe("fill", () => {
       `cd ${directory}; shift 4
 case "$1 $2" in
   "exec "*) script=\${*: -3:1}
-    DIRECTORY= PGDATA_DIRECTORY= RELEASE=17 OVERWRITE=yes OWNERS=own exec sh -c "\${script/data=\\/data/data=$PWD/data}" fill "\${*: -1}";;
+    DIRECTORY= PGDATA_DIRECTORY= RELEASE=17 OVERWRITE=yes OWNERS=own exec sh -c "\${script/data=\\/mnt\\/volume/data=$PWD/data}" fill "\${*: -1}";;
   "create -f") tee made; if grep -q '"kind":"Pod"' made; then touch pod; fi;;
   "delete pod") rm -f pod;;
   "get pod") echo '${JSON.stringify(pod)}';;
@@ -68,6 +69,8 @@ esac`,
   test.each([
     ["is cut between two files", () => twoFiles().subarray(0, 1024), "the archive is incomplete"],
     ["is cut inside a file", () => archiveOf("head -c 300000 /dev/zero >a").subarray(0, 200_000), "is incomplete"],
+    ["is neither one nor a dump", () => Buffer.from("text"), "standard input is not a dump of MongoDB"],
+    ["is empty", () => Buffer.alloc(0), "standard input is empty"],
     ["has data of another release", () => archiveOf("echo 16 >PG_VERSION"), "the data are of PostgreSQL 16"],
   ])("leaves the volume as it was if the archive %s", async (_title, archive, reason) => {
     expect(await fill(archive())).toEqual({

@@ -27,6 +27,23 @@ describe.skipIf(isMissing(join(resticDirectory, "restic")))("the backup script",
     expect(listed.map(({ id }) => id)).toEqual(snapshots());
   });
 
+  it("describes the dump that a command fetches, and saves the files that fill replaces", async () => {
+    const { run, succeed, write, read, database, at } = openRepository();
+    write("one");
+    await succeed("backup", database({ dump: ["printf", "12345"] }));
+    expect(JSON.parse(await succeed("fetch", {}, "describe_dump"))).toMatchObject({
+      repository: "prod.db-data",
+      database: "custom",
+      bytes: 5,
+    });
+    await succeed("save");
+    const { snapshot: SNAPSHOT } = JSON.parse(readFileSync(at("report"), "utf8")) as { snapshot: string };
+    expect((await run("fetch", { SNAPSHOT }, "describe_dump")).said).toContain("has files, not a dump");
+    write("two");
+    await succeed("restore", { SNAPSHOT, OVERWRITE: "yes" });
+    expect(read()).toBe("one");
+  });
+
   it("reports the progress of a dump, and ends one that has stalled", async () => {
     const { run, write, database } = openRepository();
     write("one");

@@ -23,7 +23,7 @@ describe("the script that fills a volume", () => {
     }
   };
   const fill = async (settings: Readonly<Record<string, string>> = {}) => {
-    const script = shellText("volume-fill.sh", { data, id: volumeIdFile, untouched: 10 });
+    const script = shellText("volume-fill.sh", { data, id: volumeIdFile, untouched: 10, limit: 80 });
     const env = { DIRECTORY: "", PGDATA_DIRECTORY: "", RELEASE: "", OVERWRITE: "no", OWNERS: "own", ...settings };
     const archive = join(temporaryDirectory(), "a.tar");
     await runProcess("tar", ["-C", source, "-cf", archive, "."]);
@@ -92,6 +92,19 @@ describe("the script that fills a volume", () => {
     source = temporaryDirectory();
     expect(await fill({ OVERWRITE: "yes" })).toBe("10 there are no files to copy");
     expect(files()).toEqual([".quorum-fill", "old-1", "old-2"]);
+  });
+
+  it("copies the data for the load of a dump, unless that fills a shared disk", async () => {
+    write(data, { "pgdata/old": "0".repeat(3_000_000), [volumeIdFile]: "own" });
+    const script = shellText("volume-fill.sh", { data, id: volumeIdFile, untouched: 10, limit: 80 });
+    const step = (name: string, used: number) =>
+      runProcess("sh", ["-c", script, "fill", name], { env: { USED: String(used) } });
+    fakeProgram("df", 'echo heading; echo "disk 100000 $USED $((100000 - USED))"');
+    expect(await step("duplicate", 79_000)).toMatchObject({ code: 10, stderr: expect.stringContaining("80 %") });
+    expect((await step("measure", 0)).stderr).toContain("the copy of the volume is incomplete");
+    expect((await step("duplicate", 70_000)).code).toBe(0);
+    expect(files(join(data, ".quorum-fill"))).toEqual(["pgdata", "pgdata/old"]);
+    expect([(await step("measure", 79_000)).code, (await step("measure", 81_000)).code]).toEqual([0, 10]);
   });
 
   it("copies into a directory of the volume, and rejects an empty archive", async () => {
