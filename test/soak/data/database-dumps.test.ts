@@ -1,9 +1,11 @@
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { clientOf, DatabaseStack, resources } from "../../e2e/support/database-stack.ts";
 import { eventually } from "../../e2e/support/quorum.ts";
 import { type ResticServer, startResticServer } from "../../e2e/support/restic-server.ts";
 import { ensureOfficialImages } from "../../e2e/support/official-images/build.ts";
 import { ensureCondaImages } from "../../e2e/support/official-images/conda-images.ts";
+import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 /** A database with an app that writes two places, so that a dump without a single point in time shows. */
 interface Case {
@@ -114,5 +116,14 @@ describe.each(cases)("$image", ({ image, build, db, client, fill, write, read, a
     expect(await shop.run("backup", "drill", "db/data")).toMatch(
       /accepts this cluster's password, and has \d{4,} rows/,
     );
+  });
+
+  it("goes back to a dump that was fetched", async () => {
+    const [before, file] = [await counts(), join(temporaryDirectory(), "dump")];
+    await shop.run("backup", "run", "db/data");
+    await shop.run("backup", "fetch", "db/data", "--to", file);
+    await shop.inApp(write);
+    await shop.run("fill", "db/data", file, "--overwrite", "--yes");
+    expect(await counts()).toEqual(before);
   });
 });
