@@ -442,7 +442,7 @@ load_database() {
 
 [ "${1:-}" = copy_restic ] || ls -A "$data" >/dev/null || fail @untouched@ "the volume cannot be read as the user $(id -u): set the key user of the service to the owner of its files"
 case ${1:-$MODE} in
-  backup | restore | drill | check | verify | prepare_database | load_database) [ -z "${PROGRESS_SECONDS:-}" ] || report_progress "${1:-}" & ;;
+  backup | restore | drill | check | verify | save | prepare_database | load_database) [ -z "${PROGRESS_SECONDS:-}" ] || report_progress "${1:-}" & ;;
 esac
 case ${1:-$MODE} in
   backup) backup; [ -z "$lost" ] || fail 1 "the backups continue in a new repository" ;;
@@ -450,6 +450,9 @@ case ${1:-$MODE} in
   verify) open_source; choose_snapshot; verify_chosen; report null ;;
   restore | drill) restore ;;
   copy_restic) copy_restic ;;
+  fetch) await_fetch ;;
+  describe_dump | send_dump) "$@" ;;
+  save) save_volume ;;
   prepare_database) copy_restic; restore ;;
   load_database) load_database ;;
   dump | load | load_schema | release | await_server | set_passwords | count_rows)

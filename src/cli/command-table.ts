@@ -549,7 +549,7 @@ export const commands: Readonly<Record<string, Command>> = {
       set: {
         summary: "set a secret from a prompt, standard input or --env-file",
         arguments: ["[NAME]"],
-        options: ["env-file", "stage", "engine", "verbose"],
+        options: ["env-file", "stage", "secret-only", "engine", "verbose"],
         meanings: { "env-file": { help: "a file with the names and values of several secrets" } },
       },
       unset: { summary: "remove a secret", arguments: ["NAME"], options: ["yes"] },

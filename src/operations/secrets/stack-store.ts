@@ -42,7 +42,7 @@ export async function openIfReachable(run: Run, needed: readonly SecretKey[]): P
   }
   if (failure === undefined || needed.length === 0) return undefined;
   throw new Error(
-    `the stored secrets of stack ${run.stack.name} cannot be read, so nothing was changed: ${failure}\nonly if the cluster is new or lost, add ${list(needed.map(({ key }) => key))} to ${new LocalSecrets(run.stack).fileName} (mode 0600)`,
+    `the stored secrets of stack ${run.stack.name} cannot be read, so nothing was changed: ${failure}\nif the cluster is lost, see docs/clusters/recovery.md; only if it is new, add ${list(needed.map(({ key }) => key))} to ${new LocalSecrets(run.stack).fileName} (mode 0600)`,
   );
 }
 
