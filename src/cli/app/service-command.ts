@@ -28,7 +28,8 @@ export async function readServiceCommand(verb: "exec" | "run", argv: readonly st
       `the service is missing; ${verb} SERVICE -- COMMAND, with ${list(services, "or") || "a service of quorum:services"}`,
     );
   const found = await readMembers(kubectl, selectMembers(outline.members, [name]));
-  const service = found.find(({ workloads }) => workloads.length > 0);
+  // The instances of CloudNativePG are pods without a workload.
+  const service = found.find(({ workloads, pods }) => workloads.length > 0 || (verb === "exec" && pods.length > 0));
   if (service === undefined) throw new Error(`${name} is not deployed; run npx quorum up --stack ${options.stack}`);
   refuseUnfinishedRestores(service.workloads);
   return { kubectl, options, service, command: command.length > 0 ? command : shell };

@@ -127,7 +127,9 @@ function postgresCluster(object: KubeObject): Readiness {
   if (!isPostgresCluster(object) || instancesOf(object).desired === 0) return yes;
   const { takesWrites, text } = postgresStateOf(object);
   if (statusOf(object).phase?.includes("unrecoverable") === true && !takesWrites) return failed(text);
-  return takesWrites ? yes : no(text);
+  // After a recovery, the operator restarts the instance once more, and no replica takes over meanwhile.
+  const isSettled = instancesOf(object).desired > 1 || statusOf(object).phase === "Cluster in healthy state";
+  return takesWrites && isSettled ? yes : no(text);
 }
 
 function condition(object: KubeObject, type: string, reason: string): Readiness {

@@ -38,6 +38,11 @@ it.each<[string, string, boolean, number[], object?]>([
   expect(readinessOf(cluster(healthy, status)).ready).toBe(ready);
 });
 
+it("up waits until the operator has nothing left to do for a single instance", () => {
+  const isReady = (phase: string) => readinessOf({ ...cluster([1], { phase }), spec: { instances: 1 } }).ready;
+  expect(["Setting up primary", "Cluster in healthy state"].map(isReady)).toEqual([false, true]);
+});
+
 it("does not believe an operator that is down", () => {
   expect(postgresRow(cluster([1, 2, 3]), readyPods([2, 3]), undefined).problems[0]).toBe(
     "db takes no writes: 2 of 3 instances ready (the operator has not noticed yet)",

@@ -112,7 +112,9 @@ test("one up gives an instance on each host, and a first backup", async () => {
     "k8s/database.yaml": block("instances: 3"),
   });
   const keys = keysOf("k8s/database.yaml");
-  const exceptions = [parse(shop.read("Pulumi.prod.yaml")).config, keys].flatMap((each) => each["quorum:policy"].exceptions);
+  const exceptions = [parse(shop.read("Pulumi.prod.yaml")).config, keys].flatMap(
+    (each) => each["quorum:policy"].exceptions,
+  );
   shop.edit({ manifests: keys["quorum:manifests"], patches: keys["quorum:patches"], "policy/exceptions": exceptions });
   await shop.commit();
   await shop.shown(block("secret set").replaceAll("npx quorum secret", `echo ${storeKey} | $&`));
@@ -133,7 +135,12 @@ test("the database moves there from its service, and no rollback returns to the 
   await up();
   await shop.shown(block("--role app"));
   const { calls, env } = keysOf("secretKeyRef")["quorum:services"]?.["web"] ?? {};
-  for (const name of ["web", "worker"]) shop.edit({ [`services/${name}/calls`]: calls, [`services/${name}/env`]: env });
+  for (const name of ["web", "worker"])
+    shop.edit({
+      [`services/${name}/calls`]: calls,
+      [`services/${name}/env`]: env,
+      [`services/${name}/after`]: undefined,
+    });
   shop.edit({ "services/web/replicas": 2, "services/worker/replicas": 1, "services/db": undefined });
   await shop.commit();
   await up();
