@@ -84,10 +84,10 @@ const table = {
     // Beside a busy file, etcd can lose its leader, and Prometheus can miss scrapes.
     serial: ["etcd-maintenance", "traefik-alerts"],
     paths: [
+      ...["components/programs/databases/", "src/operations/backup/dump-"],
       ...ingress,
       ...["data/rules/", "components/programs/etcd-care/", "tools/package/", "Pulumi.prod.yaml"],
       "components/programs/volume-backup.sh",
-      ...["components/programs/databases/", "src/operations/backup/dump-"],
       ...under("examples", "eks/ hetzner/"),
       ...under(
         "src",
