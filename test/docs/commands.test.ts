@@ -19,7 +19,9 @@ it("commands are extracted from code fences, without comments", () => {
 
 it.each([...new Set(shown.map(({ file }) => file))])("%s shows only commands and options that exist", (file) => {
   const calls = shown.filter((one) => one.file === file).flatMap(({ line }) => [...line.matchAll(npmCall)]);
-  for (const [line, script = "", rest = ""] of calls) {
+  for (const [line, script = "", tail = ""] of calls) {
+    // What follows `--` is the command that `exec` or `run` starts in a container.
+    const rest = line.startsWith("npx") ? tail.replace(/ -- .*/, "") : tail;
     expect(scripts, line).toHaveProperty([script]);
     const args = rest.split(/\s+/).filter((word) => !["", "--"].includes(word));
     if (script === "test:soak") {

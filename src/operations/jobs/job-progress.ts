@@ -57,7 +57,7 @@ async function progressOf(kubectl: Kubectl, pod: KubeObject, container: Containe
     const age = `container ${container.name} of pod ${name} has run for ${duration(seconds)}`;
     return { state: "running", lines: seconds === 0 ? [] : [age] };
   }
-  // Nobody may notice a drill whose server does not start, so it needs its deadline until then.
+  // A drill whose server does not start may go unnoticed, so it needs its deadline until then.
   const endsItself = statusOf(pod).phase === "Running" || labels[drillLabel] === undefined;
   if (last.startsWith(progressPrefix))
     return { state: "running", lines: [last.slice(progressPrefix.length)], endsItself };

@@ -27,10 +27,16 @@ dashboards/orders.json: '{ "uid": "orders", "title": "Orders", "schemaVersion": 
 argocd.yaml: "{ apiVersion: v1, kind: ConfigMap, metadata: { name: argocd-cm } }"
 k8s/reports/service.yaml: |
   { apiVersion: v1, kind: Service, metadata: { name: reports-db }, spec: { selector: { app: reports-db }, ports: [{ port: 5432 }] } }
-k8s/shop-db/secret.yaml: "{ apiVersion: v1, kind: Secret, metadata: { name: shop-db-app } }"
 rules/shop.yaml: |
   groups:
     - name: shop
       rules:
         - { alert: NoOrders, expr: "rate(orders_total[1h]) == 0", labels: { severity: warning } }
 shared/README: a build context
+k8s/cnpg/namespace.yaml: "{ apiVersion: v1, kind: Namespace, metadata: { name: cnpg-system } }"
+k8s/database.yaml: |
+  { apiVersion: postgresql.cnpg.io/v1, kind: Cluster, metadata: { name: shop-db }, spec: { instances: 3, storage: { size: 10Gi } } }
+  ---
+  { apiVersion: v1, kind: Secret, metadata: { name: archive } }
+k8s/recovered.yaml: |
+  { apiVersion: postgresql.cnpg.io/v1, kind: Cluster, metadata: { name: recovered }, spec: { instances: 1, storage: { size: 10Gi } } }
