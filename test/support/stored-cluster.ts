@@ -99,6 +99,14 @@ export class StoredCluster {
         return { code: 1, text: `Error from server (NotFound): ${what} "${name}" not found\n` };
       return json(items === undefined && !name.startsWith("-") ? found[0] : { kind: "List", items: found });
     }
+    // A manual run is created without pods, and starts with this patch.
+    if (verb === "patch" && what === "job" && args.some((word) => word.includes('"parallelism"'))) {
+      const { spec } = JSON.parse(args[args.indexOf("-p") + 1] ?? "") as StoredObject;
+      const held = this.#read(isOfKinds(what)).filter((object) => matches(object, args));
+      const started = held.map((job) => withStatus({ ...job, spec: { ...job.spec, ...spec } }));
+      this.put(...started);
+      return json(started[0]);
+    }
     if (items === undefined) return json({});
     if (verb === "create" && items.some((item) => existsSync(join(this.directory, keyOf(item)))))
       return { code: 1, text: "Error from server (AlreadyExists): the object already exists\n" };
@@ -114,7 +122,7 @@ function withStatus(object: StoredObject): StoredObject {
   const isBroken = JSON.stringify(spec).includes(broken);
   const ready = isBroken ? 0 : replicas;
   const counts = { replicas, updatedReplicas: replicas, readyReplicas: ready, availableReplicas: ready };
-  const hasEnded = kind === "Job" && spec.suspend !== true;
+  const hasEnded = kind === "Job" && spec.suspend !== true && spec["parallelism"] !== 0;
   const conditions = hasEnded ? [{ type: isBroken ? "Failed" : "Complete", status: "True" }] : [];
   const status = { observedGeneration: 1, phase: kind === "Namespace" ? "Active" : "Bound", ...counts, conditions };
   const managedFields = [{ manager: "quorum", operation: "Apply" }];

@@ -31,7 +31,11 @@ const config = parseConfig(
   }),
 );
 const options = { stack: "prod", timeoutSeconds: 300 } as Run["options"];
-const labelsOf = (name: string) => ({ "quorum.dev/job": name, "quorum.dev/backup-of": "db" });
+const labelsOf = (name: string) => ({
+  "quorum.dev/job": name,
+  "quorum.dev/backup-of": "db",
+  ...(name.startsWith("drill") && { "quorum.dev/drill": "true" }),
+});
 const now = () => new Date().toISOString();
 let cluster: JobCluster;
 let said: string[];
