@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { dockerHost } from "../../../src/local/tools.ts";
 import { shellQuote } from "../../../src/plan/util/index.ts";
+import { clientOf } from "../../e2e/support/database-stack.ts";
 import { kubeconfig, kubectl, list } from "../../e2e/support/quorum.ts";
 import { RealCli } from "../../e2e/support/real-engine/real-cli.ts";
 import { withKeys } from "../../e2e/support/rented/prod-stack.ts";
@@ -17,7 +18,6 @@ const shop = new UserRepository("ledger", {
   "compose.yaml": `services:
   web:
     build: app
-    environment: { PGHOST: db, PGUSER: postgres, PGPASSWORD: password-of-the-ledger }
     depends_on: [db]
   db:
     image: postgres:15
@@ -25,9 +25,10 @@ const shop = new UserRepository("ledger", {
     volumes: ["data:/var/lib/postgresql/data"]
 volumes: { data: {} }
 `,
-  "app/Dockerfile": `FROM postgres:15\nCOPY migration.sql /\nUSER 999\nENTRYPOINT []\nCMD ["sh", "-c", "trap exit TERM; sleep infinity & wait"]\n`,
+  "app/Dockerfile": `FROM postgres:15\nCOPY migration.sql /\nUSER 999\n`,
   "app/migration.sql": "CREATE TABLE IF NOT EXISTS orders (id serial, note text, price int)",
 });
+const secrets = { generated: { PGPASSWORD: "db/password" } };
 const apps = "ledger-dev";
 const cli = new RealCli("packaged");
 const patiently = { timeout: 180_000, interval: 1000 };
@@ -73,6 +74,8 @@ beforeAll(async () => {
   edit({
     monitoring: noMonitoring,
     "storage/retain": false,
+    // `init` takes an image that is built from PostgreSQL's for a database, but this one only has its client.
+    "services/web": { ...clientOf("web", {}, { PGHOST: "db", PGUSER: "postgres" }), secrets },
     "services/db/volumes/data/backup": true,
     backup: { repository: server.repository, password: "correct horse battery staple", drill: { enabled: false } },
     "jobs/migrate": {
