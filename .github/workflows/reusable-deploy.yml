@@ -109,7 +109,7 @@ jobs:
           else
             has() { jq --exit-status --arg name "$1" 'any(.[] | select(.merge_commit_sha == env.GITHUB_SHA) | .labels[]; .name == $name)' <<< "$pulls" > /dev/null; }
             if has allow-empty-volumes; then echo "allowed=true" >> "$GITHUB_OUTPUT"; fi
-            if has skip-backup; then echo "skips-backup=true" >> "$GITHUB_OUTPUT"; fi
+            if has skip-backup; then echo "skipped=true" >> "$GITHUB_OUTPUT"; fi
           fi
         env:
           GITHUB_TOKEN: ${{ github.token }}
@@ -120,7 +120,7 @@ jobs:
           STACKS: ${{ inputs.stacks }}
           FROM: ${{ inputs.images-from }}
           ALLOWED: ${{ steps.label.outputs.allowed }}
-          SKIPS_BACKUP: ${{ steps.label.outputs.skips-backup }}
+          SKIPS_BACKUP: ${{ steps.label.outputs.skipped }}
           QUORUM_SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: steps.approval.outputs.approved != 'false'

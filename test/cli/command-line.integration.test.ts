@@ -58,7 +58,7 @@ describe("the command line", () => {
     [
       ["up", "--colour"],
       1,
-      /^quorum: --colour is not an option; up takes --stack, --config-file, --context, --engine, --timeout, --existing, --yes, --verbose, --registry, --allow-empty-volumes, --set-secrets, --allow-older, --build, --rebuild, --target, --json, --images-from\n$/,
+      /^quorum: --colour is not an option; up takes --stack, --config-file, --context, --engine, --timeout, --existing, --yes, --verbose, --registry, --allow-empty-volumes, --set-secrets, --skip-backup, --allow-older, --build, --rebuild, --target, --json, --images-from\n$/,
     ],
     [["render"], 1, /^quorum: render needs --out DIR/],
     [["plan", "--config-file", "."], 1, /^quorum: \. is a directory, but must be a file; use a file\n$/],

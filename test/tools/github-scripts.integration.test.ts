@@ -128,7 +128,7 @@ describe("the label allow-empty-volumes", () => {
 
   it.each([
     ["labelled", { allowed: "true" }],
-    ["hotfix", { "skips-backup": "true" }],
+    ["hotfix", { skipped: "true" }],
     ["plain", {}],
     ["pushed", {}],
   ])("counts only for the merge of its own pull request: %s", async (GITHUB_SHA, outputs) => {

@@ -18,6 +18,7 @@ const shop = new UserRepository("ledger", {
   "compose.yaml": `services:
   web:
     build: app
+    environment: { PGPASSWORD: password-of-the-ledger }
     depends_on: [db]
   db:
     image: postgres:15
@@ -95,7 +96,8 @@ afterAll(async () => {
 });
 
 test("neither the first deployment nor an unchanged one dumps before its migration", async () => {
-  for (const _ of [1, 2]) expect(await shop.shown("npx quorum up")).not.toMatch(/dumping|without a dump/);
+  for (const turn of [1, 2])
+    expect(await shop.shown("npx quorum up"), `turn ${turn}`).not.toMatch(/dumping|without a dump/);
 });
 
 test("a migration drops a column, and the manual's steps bring it back with every row", async () => {
@@ -124,7 +126,7 @@ test("without a dump, a migration waits for a running one outside the database, 
   await startNightly("backup-first");
   await expect.poll(waitingStatements, patiently).toContain("LOCK TABLE");
   const deployed = release("ALTER TABLE orders ADD first int; SELECT pg_sleep(20); ALTER TABLE orders ADD second int");
-  await sleep(30_000);
+  await sleep(40_000);
   expect(await waitingStatements()).not.toContain("ALTER");
   await unblock();
   await expect.poll(() => hasColumn("first"), patiently).toBe(true);
@@ -133,7 +135,8 @@ test("without a dump, a migration waits for a running one outside the database, 
   expect(await deployed).toMatch(/the migration waits for Job \S+backup-first[^]*is deployed/);
   expect(await hasColumn("second")).toBe(true);
   await unblockAgain();
-  await kubectl(["wait", "job/backup-second", "-n", apps, "--for=condition=Complete", "--timeout=120s"]);
+  // The scheduler may only try the waiting pod again after five minutes.
+  await kubectl(["wait", "job/backup-second", "-n", apps, "--for=condition=Complete", "--timeout=420s"]);
   edit({ "backup/beforeMigrations": undefined });
 });
 
@@ -143,7 +146,7 @@ test("a dump that hangs changes nothing, is joined, and can be cancelled or skip
   expect(refused).toMatch(/nothing is migrated[^]*npx quorum up --skip-backup[^]*exit code 1/);
   const [dump = ""] = await activeDumps();
   const joined = shop.shown("npx quorum up");
-  await sleep(15_000);
+  await sleep(25_000);
   expect([await activeDumps(), await hasColumn("hotfix")]).toEqual([[dump], false]);
   await kubectl(["delete", "job", dump, "-n", apps]);
   expect(await joined).toMatch(/following Job[^]*was cancelled[^]*is deployed/);
