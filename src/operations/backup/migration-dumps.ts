@@ -115,7 +115,7 @@ async function dump(run: DumpRun, { kubectl, each, cronJob }: Database): Promise
   );
   if (latest > deployed)
     log(
-      `${name}: release ${deployed + 1} did not succeed; if it has changed the data, use its dump, which is kept: npx quorum backup list ${name} --stack ${stack.name}`,
+      `${name}: release ${deployed + 1} did not succeed; if it has already changed the data, you need an earlier dump of: npx quorum backup list ${name} --stack ${stack.name}`,
     );
 }
 
