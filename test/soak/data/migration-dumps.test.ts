@@ -160,8 +160,8 @@ test("a dump that hangs changes nothing, is joined, and can be cancelled or skip
 });
 
 test.each([
-  ["npx quorum up --engine cli", "hotfix"],
-  ["pulumi up --stack dev --yes --skip-preview", "skipped"],
+  ["npx quorum up --engine cli", "note"],
+  ["pulumi up --stack dev --yes --skip-preview", "price"],
 ])("%s dumps for a new image, and only then", async (line, column) => {
   if (line.endsWith("cli")) {
     await cli.start("stand-in");
