@@ -170,7 +170,8 @@ test.each([
   await order();
   const before = await rows();
   const number = numberOf(await release(`ALTER TABLE orders DROP COLUMN ${column}`, line));
-  expect(await hasColumn(column)).toBe(false);
+  // The provider's stand-in does not wait for a Job.
+  await expect.poll(() => hasColumn(column), patiently).toBe(false);
   expect(await shop.shown(line)).not.toContain("dumping");
   await shop.shown(`npx quorum backup restore db/data --snapshot before-release-${number} --overwrite --yes`);
   expect(await rows()).toBe(before);
@@ -184,5 +185,5 @@ test("while the store is down, pulumi up migrates only with the variable that it
   expect(await uids()).toEqual(before);
   const advice = /QUORUM_SKIP_BACKUP=1 pulumi up --stack dev/.exec(refused)?.[0] ?? expect.fail(refused);
   expect(await shop.shown(`${advice} --yes --skip-preview`)).toContain("migrated without a dump");
-  expect(await hasColumn("urgent")).toBe(true);
+  await expect.poll(() => hasColumn("urgent"), patiently).toBe(true);
 });
