@@ -36,9 +36,10 @@ export async function guardingMigrations(
     // A rollback leaves a suspended Job, which this run resumes.
     if (!isUnnamed(object)) return live === undefined || isActive(live) || specOf(live).suspend === true;
     const builds = Object.keys(config.images.builds).filter((name) => JSON.stringify(images).includes(`"${name}"`));
-    const sources = contentHash({
-      all: JSON.stringify([templateOf(object), builds.map((name) => contextHash?.(name))]),
-    });
+    const hashes = builds.map((name) => contextHash?.(name));
+    // A build that depends on another resource's output may differ in any run.
+    if (hashes.includes(undefined)) return true;
+    const sources = contentHash({ all: JSON.stringify([templateOf(object), hashes]) });
     const { namespace = "default", labels = {} } = object.metadata;
     const latestRun = async () => (await runsOf(kubectl, namespace, labels[jobLabel] ?? ""))[0];
     const last = await latestRun();

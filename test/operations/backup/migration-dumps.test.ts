@@ -67,7 +67,7 @@ interface Given {
   readonly deployment?: Partial<Deployment>;
   readonly job?: KubeObject;
   readonly live?: KubeObject;
-  readonly context?: string;
+  readonly context?: string | undefined;
 }
 
 function deploy({ config = {}, options, deployment, job = migration("migrate-1"), live, context }: Given = {}) {
@@ -96,11 +96,11 @@ describe("a database is dumped", () => {
   it("once for the same sources, if Pulumi has yet to build the image", async () => {
     cluster.put(migration("migrate-1", ended("Complete")));
     const counts = [];
-    for (const context of ["one", "one", "two"]) {
+    for (const context of ["one", "one", "two", undefined, undefined]) {
       await deploy({ job: migration("migrate-after-up"), context });
       counts.push(dumps.length);
     }
-    expect(counts).toEqual([1, 1, 2]);
+    expect(counts).toEqual([1, 1, 2, 3, 4]);
   });
 });
 
