@@ -5,17 +5,11 @@ export PGUSER="${PGUSER:-postgres}" PGPASSWORD PGHOST="$DATABASE_HOST" PGPORT="$
 export PGOPTIONS='-c statement_timeout=0 -c lock_timeout=0'
 sql() { psql --no-psqlrc --no-password --quiet --no-align --tuples-only --set ON_ERROR_STOP=1 --set VERBOSITY=terse "$@"; }
 
-## Without --clean, the dump lacks the settings of the database `postgres`.
-dump() { PGAPPNAME=$(session_name) pg_dumpall --no-password --clean --if-exists; }
-
-## Names the sessions of this pod's dump. The server keeps only 63 characters, and the end of a pod's name is unique.
-session_name() { printf 'pg_dump %s' "$(uname -n | tail -c 50)"; }
-
-## A session that waits for a lock does not notice that its client has ended, and keeps the locks that it has.
-release() {
-  PGCONNECT_TIMEOUT=5 sql --output /dev/null --set name="$(session_name)" <<'SQL'
-SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = :'name';
-SQL
+## Without --clean, the dump lacks the settings of the database `postgres`. Without the check, which PostgreSQL has from 14 on, a session
+## that waits for a lock does not notice that its pod has ended, and keeps the locks that it has.
+dump() {
+  PGOPTIONS="$PGOPTIONS $(sql --command "SELECT '-c ' || name || '=1s' FROM pg_settings WHERE name = 'client_connection_check_interval'" </dev/null)"
+  pg_dumpall --no-password --clean --if-exists
 }
 
 ## Exit code 1: the server is still recovering.

@@ -1,6 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { databaseScript } from "../../../src/plan/platform/index.ts";
+import { shellQuote } from "../../../src/plan/util/index.ts";
 import { packageRoot } from "../../../src/system/paths.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { type LoopbackDatabase, startDatabase } from "../support/loopback-databases.ts";
@@ -101,6 +103,22 @@ describe("PostgreSQL", () => {
     await server.fill(await dumpOf(server, "pg_dump --schema public shop"));
     expect(await server.fill(await dumpOf(server, "a backup"))).toContain("in the databases other, shop");
     expect(await server.asApp("SELECT count(old) FROM orders")).toBe("0");
+  });
+
+  it("a backup's dump that is killed while it waits for a lock keeps none of its locks", async () => {
+    const { sh } = await shop();
+    const locks = (holder: string) =>
+      sh(`psql -tA shop -c "SELECT string_agg(relation::regclass || ' ' || granted, ', ' ORDER BY relation) FROM pg_locks
+        JOIN pg_stat_activity USING (pid) WHERE relation >= 16384 AND application_name = '${holder}'"`);
+    const patiently = { timeout: 20_000 };
+    await sh(`psql shop -c 'CREATE TABLE zebra ()'; psql shop -c 'LOCK zebra; SELECT pg_sleep(90)' >/dev/null 2>&1 &`);
+    await expect.poll(() => locks("psql"), patiently).toBe("zebra true");
+    const group = await sh(
+      `setsid sh -c ${shellQuote(`${databaseScript("postgres")}\ndump`)} >/dev/null 2>&1 & echo $!`,
+    );
+    await expect.poll(() => locks("pg_dump"), patiently).toBe("orders true, zebra false");
+    process.kill(-Number(group), "SIGKILL");
+    await expect.poll(() => locks("pg_dump"), patiently).toBe("");
   });
 
   // Unless it writes to a pipe, pg_dump can add a second table of contents, which nothing reads.
