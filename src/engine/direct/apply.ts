@@ -9,7 +9,7 @@ import { keepClaims } from "../inventory/keep-claims.ts";
 import { type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
 import type { Lease } from "../inventory/lease.ts";
 import { type DesiredObject, describe, type ObjectIdentity } from "../runtime/objects.ts";
-import { deleteFailed } from "../planner/failed-jobs.ts";
+import { deleteJob } from "../planner/failed-jobs.ts";
 import { OneOffJobs, rememberEnded } from "../planner/one-off.ts";
 import { readRefusals, refusalError } from "../kubernetes/rejections.ts";
 import { deletedOf, type Removal } from "../inventory/removals.ts";
@@ -75,7 +75,7 @@ export async function applyPlan(
   }
   await waitForLeaving(plan, settings);
   // Before any setting changes, as the next run would not see that change if this one is interrupted.
-  for (const { failed } of plan.reruns ?? []) await deleteFailed(kubectl, failed, settings.timeoutSeconds);
+  for (const { failed } of plan.reruns ?? []) await deleteJob(kubectl, failed, settings.timeoutSeconds);
   await takeOver(kubectl, plan.changes);
   await releaseReplicas(kubectl, plan.changes);
   const changes = new Map(plan.changes.map((change) => [change.desired, change]));

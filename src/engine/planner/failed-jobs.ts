@@ -82,15 +82,15 @@ async function differs(kubectl: Kubectl, desired: KubeObject, failed: KubeObject
   }
 }
 
-/** Deletes a failed Job with its pods, unless someone else has already started another one under its name. */
-export async function deleteFailed(kubectl: Kubectl, failed: KubeObject, timeoutSeconds: number): Promise<void> {
-  const { name, namespace, uid } = failed.metadata;
+/** Deletes a Job with its pods, unless someone else has already started another one under its name. */
+export async function deleteJob(kubectl: Kubectl, job: KubeObject, timeoutSeconds: number): Promise<void> {
+  const { name, namespace, uid } = job.metadata;
   const options = { apiVersion: "v1", kind: "DeleteOptions", propagationPolicy: "Foreground", preconditions: { uid } };
   const path = `/apis/batch/v1/namespaces/${namespace}/jobs/${name}`;
   await kubectl.call(["delete", "--raw", path, "-f", "-"], { input: JSON.stringify(options) }).catch((error) => {
     if (!hasReason(error, "Conflict", "NotFound")) throw error;
   });
-  await kubectl.waitUntilGone([identityOf(failed)], timeoutSeconds);
+  await kubectl.waitUntilGone([identityOf(job)], timeoutSeconds);
 }
 
 /** Creates a Job in place of a failed one. It keeps the field manager, so that the engine or GitOps tool can still update it. */
@@ -100,7 +100,7 @@ export async function replaceFailed(
   job: KubeObject,
   timeoutSeconds: number,
 ): Promise<void> {
-  await deleteFailed(kubectl, failed, timeoutSeconds);
+  await deleteJob(kubectl, failed, timeoutSeconds);
   const [manager = "quorum"] = appliersOf(failed);
   await kubectl.apply([job], { dryRun: false, manager });
 }

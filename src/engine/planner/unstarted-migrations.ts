@@ -6,7 +6,7 @@ import { readinessOf } from "../kubernetes/readiness.ts";
 import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
 import type { Session } from "../session/session.ts";
 import type { ChangePlan } from "./changes.ts";
-import { deleteFailed, isUnnamed } from "./failed-jobs.ts";
+import { deleteJob, isUnnamed } from "./failed-jobs.ts";
 
 /**
  * Deletes the earlier migrations that have no running pod, if the plan has their successors. Otherwise both would run once the
@@ -30,6 +30,6 @@ export async function deleteUnstarted(
     if (hasRunningPod(job, await getMany(kubectl, "pods", metadata.namespace ?? "default", jobLabel)))
       throw new Error(`${title} of an earlier deployment has just started; run the command again, which waits for it`);
     log(`deleting ${title} of an earlier deployment, which has no running pod`);
-    await deleteFailed(kubectl, job, timeoutSeconds);
+    await deleteJob(kubectl, job, timeoutSeconds);
   }
 }

@@ -15,7 +15,7 @@ import { keepClaims } from "../inventory/keep-claims.ts";
 import { deletedOf } from "../inventory/removals.ts";
 import { kubeconfigPath } from "../kubernetes/cluster-access.ts";
 import type { KubectlTarget } from "../kubernetes/kubectl.ts";
-import { deleteFailed } from "../planner/failed-jobs.ts";
+import { deleteJob } from "../planner/failed-jobs.ts";
 import { describe, pulumiId } from "../runtime/objects.ts";
 import type { Registration } from "../runtime/registration.ts";
 import { evaluate, openCluster, reportHiddenSecrets, type Session } from "../session/session.ts";
@@ -249,7 +249,7 @@ async function upWith(
   // A refresh that misses a Job makes Pulumi create it.
   if (cluster !== undefined)
     for (const { failed, desired } of cluster.plan.reruns ?? []) {
-      await deleteFailed(cluster.kubectl, failed, session.timeoutSeconds);
+      await deleteJob(cluster.kubectl, failed, session.timeoutSeconds);
       if (!isStale && resources.some(({ urn }) => urn === desired.urn)) stale.push(desired.urn);
     }
   if (stale.length > 0)

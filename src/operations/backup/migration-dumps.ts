@@ -2,7 +2,7 @@ import type { PlannedRollout } from "../../engine/engine.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { specOf } from "../../engine/kubernetes/live-fields.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
-import { deleteFailed } from "../../engine/planner/failed-jobs.ts";
+import { deleteJob } from "../../engine/planner/failed-jobs.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import type { VolumeBackupPlan } from "../../plan/platform/index.ts";
 import { migratedDatabases } from "../../plan/workloads/index.ts";
@@ -130,9 +130,11 @@ async function awaitDumps(run: DumpRun, { kubectl, each, cronJob }: Database): P
   }
 }
 
+/** A backup of files locks nothing, so it continues. */
 async function cancelDumps({ options, log }: DumpRun, { kubectl, each, cronJob }: Database): Promise<void> {
+  if (each.dump === undefined) return;
   for (const job of await activeRuns(kubectl, cronJob, "backup")) {
     log(`${nameOf(each)}: cancelling Job ${titleOf(job)}, whose dump would hold up the migration`);
-    await deleteFailed(kubectl, job, options.timeoutSeconds);
+    await deleteJob(kubectl, job, options.timeoutSeconds);
   }
 }
