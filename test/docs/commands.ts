@@ -33,7 +33,7 @@ export function shownCommands(root: string): ShownCommand[] {
 
 /**
  * Commands that query the cluster of stack dev: an end-to-end test runs each verbatim. Port 9377 belongs to stack mesh, and 8080 to the
- * tutorial's app, whose commands test/soak/install/tutorial.test.ts runs.
+ * tutorial's app, whose commands test/soak/install/tutorial.test.ts runs. A download from GitHub is no query.
  */
 export const askingCluster =
-  /^(curl(?!.*:(9377|8080))|KUBECONFIG=\S+ kubectl|kubectl exec -n monitoring alertmanager-0) /;
+  /^(curl(?!.*(:9377|:8080|https:\/\/github\.com\/))|KUBECONFIG=\S+ kubectl|kubectl exec -n monitoring alertmanager-0) /;

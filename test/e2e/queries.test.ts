@@ -96,9 +96,10 @@ describe("no panel is empty:", () => {
 });
 
 describe("each rule", () => {
-  it("of data/rules is loaded", () => {
+  it("of data/rules is loaded, except those for CloudNativePG, which stack dev does not use", () => {
     const expected = shippedRules()
-      .files.flatMap(ruleGroups)
+      .files.filter(({ file }) => file !== "data/rules/postgres-clusters.yaml")
+      .flatMap(ruleGroups)
       .flatMap((group) => group.rules.map((rule) => ("alert" in rule ? rule.alert : rule.record)));
     const names = inForce.map(({ alert, record }) => alert ?? record);
     expect(expected.filter((name) => !names.includes(name))).toEqual([]);
