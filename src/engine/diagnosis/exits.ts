@@ -4,6 +4,7 @@ import {
   type ContainerStatus,
   type LiveProbe,
   podSpecOf,
+  statusOf,
   trueCondition,
 } from "../kubernetes/live-fields.ts";
 import type { KubeObject } from "../runtime/objects.ts";
@@ -21,6 +22,10 @@ const recoveredSeconds = 600;
 export function hasExited(pod: KubeObject, { name, state, lastState, ready }: ContainerStatus): boolean {
   if (state?.waiting?.reason === "CrashLoopBackOff") return true;
   const { restartPolicy = "Always", initContainers = [] } = podSpecOf(pod);
+  const { containerStatuses: main = [] } = statusOf(pod);
+  // The kubelet stops the sidecars of a job that is done, and only then marks its pod as succeeded.
+  if (restartPolicy !== "Always" && main.length > 0 && main.every((each) => each.state?.terminated?.exitCode === 0))
+    return false;
   const ended = state?.terminated ?? lastState?.terminated;
   // A container ends with an unknown reason when its node restarts.
   if (ended === undefined || (ended.reason === "Unknown" && state?.terminated === undefined)) return false;

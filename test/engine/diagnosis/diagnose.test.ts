@@ -21,6 +21,7 @@ interface Scene {
   readonly container?: Fields;
   readonly sidecar?: Fields;
   readonly pod?: Fields | false;
+  readonly restartPolicy?: string;
   readonly nodeConditions?: readonly object[];
   readonly isTerminating?: boolean;
   readonly workload?: Fields;
@@ -58,8 +59,8 @@ async function linesOf(scene: Scene): Promise<string> {
   const status = { phase: "Running", containerStatuses: state && [{ name: "web", ready: false, ...state }], ...pod };
   const metadata = { labels, creationTimestamp: ago(60), ...(scene.isTerminating && { deletionTimestamp: ago(1) }) };
   const initContainers = scene.sidecar === undefined ? [] : [{ name: "istio-proxy", ...scene.sidecar }];
-  const pods =
-    pod === false ? [] : [inApps("Pod", "web-1", { metadata, spec: { containers: [main], initContainers }, status })];
+  const podSpec = { containers: [main], initContainers, restartPolicy: scene.restartPolicy };
+  const pods = pod === false ? [] : [inApps("Pod", "web-1", { metadata, spec: podSpec, status })];
   const lists: Readonly<Record<string, readonly unknown[]>> = {
     events: events.map((event) => ({
       involvedObject: { kind: "Pod", name: "web-1" },
@@ -562,4 +563,16 @@ describe("a pod in the mesh", () => {
     expect(await linesOf(starting(10))).toBe("");
     expect(await linesOf(starting(40))).toContain("(container istio-proxy) is not ready after 40 s");
   });
+});
+
+test("the exit of a sidecar is no cause once the job's own container has succeeded", async () => {
+  const stopped = (exitCode: number) =>
+    linesOf({
+      restartPolicy: "Never",
+      state: { state: ended({ exitCode }) },
+      sidecar: { restartPolicy: "Always" },
+      pod: { initContainerStatuses: [{ name: "istio-proxy", ready: false, state: ended({ exitCode: 143 }) }] },
+    });
+  expect(await stopped(0)).toBe("");
+  expect(await stopped(1)).toContain("(container istio-proxy) exited with code 143");
 });
