@@ -98,10 +98,10 @@ export class RolloutGuard implements RolloutRecord {
     }
   }
 
-  /** Whether a workload was down before the run, which has nothing to do with it. */
+  /** Whether a workload was down before the run, or may be locked out of its database, and the run has nothing to do with it. */
   #isBystander(key: string): boolean {
-    const { down, inherited, needed } = this.#scope;
-    return down.has(key) && !this.#changed.has(key) && !inherited.has(key) && !needed.has(key);
+    const { down, clients, inherited, needed } = this.#scope;
+    return (down.has(key) || clients.has(key)) && !this.#changed.has(key) && !inherited.has(key) && !needed.has(key);
   }
 
   /** Whether a run without changes must wait for a live object. */
@@ -145,7 +145,9 @@ export class RolloutGuard implements RolloutRecord {
   async finish(): Promise<void> {
     const { isTargeted = false, history } = this.#settings;
     const { changes } = this.#plan;
-    const bystanders = changes.flatMap(({ desired, live }) => (live && this.#isBystander(desired.key) ? live : []));
+    const bystanders = changes.flatMap(({ desired: { key }, live }) =>
+      live && this.#isBystander(key) && this.#scope.down.has(key) ? live : [],
+    );
     const others = withoutKeys(this.unproven, ...changes.map(({ desired }) => desired.key));
     const failed = this.#deferred.flatMap(({ objects }) => objects);
     const suspects = failed.filter((object) => history?.hasNewSecret(object)).map(keyOfObject);

@@ -21,6 +21,8 @@ export interface RolloutScope {
   readonly needed: ReadonlySet<string>;
   /** Those that are not ready now. */
   readonly down: ReadonlySet<string>;
+  /** Those that a database's new password may lock out. That can be any, as an image can have the old one too. */
+  readonly clients: ReadonlySet<string>;
 }
 
 /** Whether a workload was down before the run, and no unfinished one is the cause. */
@@ -70,7 +72,8 @@ export async function readScope(
   const needed = [...workloads, ...clusters].filter(
     ({ desired }) => history?.needsAll === true || urns.has(desired.urn),
   );
-  return { changed: keysOf(changed), inherited: new Map(inherited), needed: keysOf(needed), down };
+  const clients = keysOf(history?.followsPassword === true ? workloads : []);
+  return { changed: keysOf(changed), inherited: new Map(inherited), needed: keysOf(needed), down, clients };
 }
 
 /** Labels and annotations restart nothing, and a value that only Pulumi knows may turn out to be the same. */

@@ -21,6 +21,8 @@ export interface ReleaseHistory {
   readonly restores: boolean;
   /** Whether the run must bring back every workload, as after work on hosts. */
   readonly needsAll: boolean;
+  /** Whether the run follows a database's new password. Clients with the old one may then fail, and no rollback would help them. */
+  readonly followsPassword?: boolean;
   /** Undefined if there is no release to which a failed run can return. */
   readonly served: ServedRelease | undefined;
 }

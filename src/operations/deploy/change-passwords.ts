@@ -57,9 +57,9 @@ export async function changingPasswords<Result>(
   run: SetRun,
   values: readonly NewValue[],
   { check, save }: Steps<Result>,
-): Promise<Result> {
+): Promise<{ readonly saved: Result; readonly hasPassword: boolean }> {
   const desired = await declaredPasswords(run, values);
-  if (desired.length === 0) return save();
+  if (desired.length === 0) return { saved: await save(), hasPassword: false };
   const isSecretOnly = run.options["secret-only"] === true;
   const found = await findServers(run, desired).catch((error: unknown) => {
     if (!isFailedRequest(error)) throw error;
@@ -68,7 +68,7 @@ export async function changingPasswords<Result>(
       `\nnothing was stored, as a database may keep ${list(desired.map(({ key }) => key))} in its data; ${otherwise}`;
     throw error;
   });
-  if (found === undefined) return save();
+  if (found === undefined) return { saved: await save(), hasPassword: true };
   const { kubectl, passwords } = found;
   const byServer = Map.groupBy(passwords, ({ workload, container }) => `${keyOfObject(workload)} ${container}`);
   const due: Server[] = [];
@@ -76,14 +76,14 @@ export async function changingPasswords<Result>(
     for (const all of byServer.values()) due.push(...(await toChange(run, kubectl, all as unknown as Server)));
   if (due.length > 0) await check?.();
   const changed: string[] = [];
-  let result: Result;
+  let saved: Result;
   try {
     for (const server of due) {
       await change(run, kubectl, server);
       changed.push(nameOf(server[0]));
       run.log(`${nameOf(server[0])}: the database has the new password`);
     }
-    result = await save();
+    saved = await save();
   } catch (error) {
     if (changed.length > 0 && error instanceof Error)
       error.message += `\n${list(changed)} already has the new password, which is not stored; run the command again with the same value`;
@@ -95,7 +95,7 @@ export async function changingPasswords<Result>(
     passwords,
     values,
   );
-  return result;
+  return { saved, hasPassword: true };
 }
 
 /** Saves the values of a stack without a cluster, and names the clients whose local values have a password that they replace. */

@@ -16,16 +16,22 @@ import { ignoreOutage } from "../stack/open-engine.ts";
  * Gives the pods the values that `secret set` has saved. It deploys the release that serves, as the checkout may have other code.
  *
  * @param up the command that deploys the values with the checkout
+ * @param followsPassword whether one of them is the password of a database
  * @throws without `--stage`, if pods keep an old value
  */
-export async function deploySecrets(run: Run<Flags<"stage">>, saved: readonly NewValue[], up: string): Promise<void> {
+export async function deploySecrets(
+  run: Run<Flags<"stage">>,
+  saved: readonly NewValue[],
+  up: string,
+  followsPassword: boolean,
+): Promise<void> {
   const { stack, options, log } = run;
   const values = saved.filter((secret) => !staysOnMachine(secret));
   if (values.length === 0) return;
   const used =
     options.stage === true
       ? []
-      : await replacePods(run, values).catch((error: unknown) => {
+      : await replacePods(run, values, followsPassword).catch((error: unknown) => {
           if (error instanceof Error && !(error instanceof Interrupted))
             error.message += `\nthe new value is saved, but pods may not have it; correct the value or the cause above, and run npx quorum secret set --stack ${stack.name} again`;
           throw error;
@@ -63,12 +69,12 @@ async function usedValues(store: StackStore, values: readonly NewValue[]): Promi
 }
 
 /** @returns the values that the last deployed release uses */
-async function replacePods(run: Run, values: readonly NewValue[]): Promise<NewValue[]> {
+async function replacePods(run: Run, values: readonly NewValue[], followsPassword: boolean): Promise<NewValue[]> {
   const store = await openStore(run.stack);
   const used = await usedValues(store, values);
   if (used.length === 0) return [];
   const secrets = new Map(used.map((secret) => [secret.key, clusterForm(secret, secret.value, store.config)]));
-  await deployStack(run, { caller: "command", app: { from: "serving", secrets }, isStage: true });
+  await deployStack(run, { caller: "command", app: { from: "serving", secrets }, isStage: true, followsPassword });
   return used;
 }
 

@@ -44,6 +44,8 @@ export interface Deployment {
   readonly app: AppSource;
   /** Whether the command goes on afterwards, so that this deployment neither verifies the stack nor prints its outputs. @default false */
   readonly isStage?: boolean;
+  /** As in `ReleaseHistory`. @default false */
+  readonly followsPassword?: boolean;
   /** @default the stack's own engine */
   readonly openEngine?: (run: Run) => Promise<Pick<Engine, "up">>;
   /** Runs once the hosts are checked, before the engine starts. */

@@ -46,11 +46,16 @@ export async function setSecrets(given: Run<SetArguments>, name: string): Promis
     }
     const run = { ...given, engine };
     await requireSecretAccess(run, values);
-    await changingPasswords(run, values, {
+    const { hasPassword } = await changingPasswords(run, values, {
       check: () => checkDeployable(run, values),
       save: () => encrypt(given, engine, values),
     });
-    return deploySecrets({ ...given, engine: { ...engine, isNew: false }, stack: given.stack.reload() }, values, up);
+    return deploySecrets(
+      { ...given, engine: { ...engine, isNew: false }, stack: given.stack.reload() },
+      values,
+      up,
+      hasPassword,
+    );
   }
   if (values.every(staysOnMachine)) return writeLocal(given, values, "as only the machine that deploys uses it");
   if (isEncrypting(given.stack.config().delivery.secrets)) {
@@ -77,7 +82,7 @@ export async function setSecrets(given: Run<SetArguments>, name: string): Promis
   await requireSecretAccess(run, values);
   const store = await openStore(run.stack);
   const namespaces = [...new Set(values.flatMap((secret) => storeNamespaceOf(secret, store.config) ?? []))];
-  const outside = await changingPasswords(run, values, {
+  const { saved: outside, hasPassword } = await changingPasswords(run, values, {
     check: async () => {
       await requireStores(store, namespaces);
       await checkDeployable(run, values);
@@ -88,7 +93,7 @@ export async function setSecrets(given: Run<SetArguments>, name: string): Promis
     writeLocal(run, outside, "as the cluster's store does not keep this kind of secret; keep a copy");
   const stored = values.filter((value) => !outside.includes(value));
   removeLocalCopies(run, stored);
-  await deploySecrets(run, values, outside.every(staysOnMachine) ? up : `${up} --set-secrets`);
+  await deploySecrets(run, values, outside.every(staysOnMachine) ? up : `${up} --set-secrets`, hasPassword);
 }
 
 async function readNewValues(run: Run<SetArguments>, name: string): Promise<NewValue[]> {

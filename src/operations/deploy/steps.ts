@@ -162,7 +162,7 @@ export const openEngineForUp = (run: Run): Promise<Engine> =>
 
 /** The engine mirrors and builds images, enforces the policy, runs the host steps, applies the objects and waits for them. */
 export async function apply(run: DeployRun, deployment: Deployment): Promise<DeployRun> {
-  const { caller, isStage = false, beforeApply, afterApply } = deployment;
+  const { caller, isStage = false, followsPassword = false, beforeApply, afterApply } = deployment;
   await beforeApply?.(run);
   const engine = await (deployment.openEngine ?? openEngineForUp)(run);
   const isDirect = caller !== "pulumi" && run.engine?.engine !== "cli";
@@ -173,7 +173,7 @@ export async function apply(run: DeployRun, deployment: Deployment): Promise<Dep
         engine.up({
           beforeWrite,
           mirrorImages: async () => (await import("../images/mirror-images.ts")).mirrorImages(run),
-          history: caller === "dev" ? undefined : () => readHistory(run, needsAll),
+          history: caller === "dev" ? undefined : () => readHistory(run, { needsAll, followsPassword }),
           beforeHostSteps: async () => run.hosts?.beforeSteps(),
           onRollout: async (rollout) => {
             await onRollout?.(rollout);

@@ -12,10 +12,12 @@ import { hasNewSecret } from "./release-changes.ts";
 /**
  * Reads what a deployment must know of the releases before it.
  *
- * @param needsAll as in `ReleaseHistory`
  * @returns undefined if the stack has no release that this account can read
  */
-export async function readHistory(run: Run, needsAll: boolean): Promise<ReleaseHistory | undefined> {
+export async function readHistory(
+  run: Run,
+  purpose: Pick<ReleaseHistory, "needsAll" | "followsPassword">,
+): Promise<ReleaseHistory | undefined> {
   const { stack, options } = run;
   const { config, kubectl } = await openStackCluster(stack);
   const id = { stack: stack.name, owner: config.owner ?? "" };
@@ -28,7 +30,7 @@ export async function readHistory(run: Run, needsAll: boolean): Promise<ReleaseH
   const restores = isRollback(stack.values().values);
   // A return would undo what `--target` has deployed on purpose, and with `--target` it cannot undo what other runs have left.
   const mayReturn =
-    !isWorkOnHosts({ needsAll, restores }) &&
+    !isWorkOnHosts({ ...purpose, restores }) &&
     recent.every(({ result }) => result !== "partial") &&
     (options.targets === undefined || latest === served || latest.serving !== undefined);
   const members = recent.flatMap(({ config: sections }) =>
@@ -52,7 +54,7 @@ export async function readHistory(run: Run, needsAll: boolean): Promise<ReleaseH
       served !== undefined && unrecordedImages([workload], imageLocation(config), served).length > 0,
     hasNewSecret: (workload) => hasNewSecret(workload, releases, run.secretVersions),
     restores,
-    needsAll,
+    ...purpose,
     served: served && mayReturn ? { members: new Set(members), until, config: () => configOf(served) } : undefined,
   };
 }

@@ -107,6 +107,18 @@ test("secret set changes the password in the database, and names the client unti
   expect([server.password, secret("db-env"), server.scripts]).toEqual(["pw/3", "pw/3", 0]);
 });
 
+test("a client that the new password locks out does not fail the command", async () => {
+  const { cluster, server, set, find, secret } = await shop();
+  server.fault = () => {
+    const [client] = find("Deployment", "web");
+    const status = { observedGeneration: 1, replicas: 1, updatedReplicas: 1 };
+    if (secret("db-env") === "pw/2") cluster.put({ ...client, status } as never);
+    return undefined;
+  };
+  expectOutput(await set("POSTGRES_PASSWORD=pw/2", " --timeout 3"), "the pods run with the new value");
+  expect([server.password, secret("db-env")]).toEqual(["pw/2", "pw/2"]);
+});
+
 test("the same command repairs a database that has kept an earlier password, and continues after an interruption", async () => {
   const { server, set, secret, stored } = await shop();
   await set("POSTGRES_PASSWORD=pw/2", " --secret-only");
