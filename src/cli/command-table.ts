@@ -429,9 +429,13 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   "supply-chain": {
     group: "review",
-    summary: "attach and verify SBOMs and signatures of your images",
+    summary: "scan your images, and attach and verify their SBOMs and signatures",
     options: [],
     subcommands: {
+      scan: {
+        summary: "list the fixable vulnerabilities in the images that the stack runs",
+        options: [...stack, "context", "fail-on"],
+      },
       attach: {
         summary: "attach SBOMs to the stack's images, and sign them",
         options: [...stack, "key"],

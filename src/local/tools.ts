@@ -51,21 +51,38 @@ export async function toolPath(name: "docker" | keyof typeof clients): Promise<s
   });
 }
 
-/** conda-forge's release of Docker's client for BuildKit. */
-const buildx = { name: "docker-buildx", version: "0.34.1" };
+/**
+ * The path of a program on the PATH, else of conda-forge's release, which is downloaded on first use.
+ *
+ * @param problem the message if that fails too, for its reason
+ */
+async function packagedProgram(
+  name: string,
+  version: string,
+  log: (line: string) => void,
+  problem: (reason: string) => string,
+): Promise<string> {
+  const directory = ensureDir(join(cacheDir, "tools", `${name}-${version}`));
+  const path = findProgram(name) ?? join(directory, name);
+  if (existsSync(path)) return path;
+  const missing = await fetchFromCondaForge([name], version, [name], directory);
+  if (missing !== undefined) throw new Error(problem(missing));
+  log(`${name.replace(/^docker-/, "")} ${version} downloaded from conda-forge`);
+  return path;
+}
 
 /** buildx as a program of its own, for a Docker without that plugin. @throws with how to install it */
-export async function buildxProgram(log: (line: string) => void): Promise<string> {
-  const directory = ensureDir(join(cacheDir, "tools", `${buildx.name}-${buildx.version}`));
-  const path = findProgram(buildx.name) ?? join(directory, buildx.name);
-  if (existsSync(path)) return path;
-  const missing = await fetchFromCondaForge([buildx.name], buildx.version, [buildx.name], directory);
-  if (missing !== undefined)
-    throw new Error(
-      `this build needs BuildKit, but Docker has no plugin buildx, and ${missing}; install it (docs.docker.com/go/buildx)`,
-    );
-  log(`buildx ${buildx.version} downloaded from conda-forge`);
-  return path;
+export function buildxProgram(log: (line: string) => void): Promise<string> {
+  const problem = (reason: string): string =>
+    `this build needs BuildKit, but Docker has no plugin buildx, and ${reason}; install it (docs.docker.com/go/buildx)`;
+  return packagedProgram("docker-buildx", "0.34.1", log, problem);
+}
+
+/** The vulnerability scanner. @throws with how to install it */
+export function grypeProgram(log: (line: string) => void): Promise<string> {
+  const problem = (reason: string): string =>
+    `grype was not found on the PATH, and ${reason}; install it with brew install grype, or see github.com/anchore/grype`;
+  return packagedProgram("grype", "0.110.0", log, problem);
 }
 
 /** Docker for builds. */

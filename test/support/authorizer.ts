@@ -28,7 +28,8 @@ function requestsOf(args: readonly string[], input: string): Request[] {
   const namespace = args.find((_, index) => ["-n", "--namespace"].includes(args[index - 1] ?? ""));
   const [types = "", name = next.startsWith("-") ? undefined : next] = what.split("/");
   const own = verb === "get" && name === undefined ? "list" : verb;
-  return types.split(",").map((type) => ({ verb: own, resource: resourceOf(type), name, namespace }));
+  const subresource = args.find((each) => each.startsWith("--subresource="))?.replace(/.*=/, "/") ?? "";
+  return types.split(",").map((type) => ({ verb: own, resource: resourceOf(type) + subresource, name, namespace }));
 }
 
 /** Evaluates the stored roles and bindings as RBAC does, but without API groups. */

@@ -13,8 +13,8 @@ Generated from \`--help\` by \`npm run docs\`. \`npx quorum --help\` lists the e
 - **An argument that a command does not use** is an error. One that earlier releases ignored gets a warning instead, unless that would
   delete data or misplace a key, as in \`local remove mesh\` or \`backup keygen FILE --to DIR\`.
 - **A dry run** of \`up\` is \`preview\`. \`control-plane\` and \`handover\` have \`--show\`; \`backup restore\` and \`fill\` change nothing without \`--yes\`.
-- **Exit codes:** 0 for success; 1 for a failure; 2 for a difference with \`diff --exit-code\`; 3 if the policy or a check of volumes
-  refuses a change; 130 after Ctrl-C.
+- **Exit codes:** 0 for success; 1 for a failure; 2 for a difference with \`diff --exit-code\`, or a finding with
+  \`supply-chain scan --fail-on\`; 3 if the policy or a check of volumes refuses a change; 130 after Ctrl-C.
 - **Colours** appear on a terminal, unless \`NO_COLOR\` is set; \`FORCE_COLOR=1\` turns them on elsewhere.
 - **Completion** of \`quorum\` and \`npx quorum\`: run \`npx quorum completion bash > ~/.quorum-completion\`, or the same with \`zsh\`, and add
   \`source ~/.quorum-completion\` to \`~/.bashrc\` or \`~/.zshrc\`. An existing completion of \`npx\` is kept.

@@ -3,17 +3,33 @@ import { writeFileSync } from "node:fs";
 import type { Config } from "../../config/parse.ts";
 import { type Options, readWords } from "../options/options.ts";
 import { attachedLine, attachTo, imageProblems, stackImages } from "../../operations/supply-chain/stack-images.ts";
-import { printLine } from "../../system/output.ts";
+import { printLine, printToStderr } from "../../system/output.ts";
 import { promoteImages } from "../../operations/releases/promote.ts";
 import { requireOutsideRegistry } from "../../plan/images/index.ts";
 import { createRun } from "../create-run.ts";
 import { signingKey } from "../../operations/supply-chain/signing-key.ts";
+import { chooseCluster } from "../../operations/stack/choose-cluster.ts";
+import { type ImageScan, scanImages } from "../../operations/scan/scan-images.ts";
+import { imageReport, scanSummary } from "../app/scan-report.ts";
+import { createReleasedRun } from "../running/released-run.ts";
 
-/** `npx quorum supply-chain`: SBOMs and signatures of images. */
+/** `npx quorum supply-chain`: vulnerabilities, SBOMs and signatures of images. */
 export async function supplyChain(argv: string[]): Promise<number> {
   const { subcommand, options } = readWords("supply-chain", argv);
   if (subcommand === "keygen") return keygen(options);
+  if (subcommand === "scan") return scan(options);
   return subcommand === "attach" ? attach(options) : verify(options);
+}
+
+async function scan(options: Options): Promise<number> {
+  const scans: ImageScan[] = [];
+  for await (const each of scanImages(await chooseCluster(await createReleasedRun(options, printToStderr)))) {
+    printLine(`${imageReport(each)}\n`);
+    scans.push(each);
+  }
+  const { line, code } = scanSummary(scans, options.failOn);
+  printLine(line);
+  return code;
 }
 
 async function attach(options: Options): Promise<number> {
@@ -43,7 +59,7 @@ function keygen({ key }: Options): Promise<number> {
 async function readConfig(options: Options): Promise<Config> {
   const [run, from] = [createRun(options), options["images-from"]];
   const config = (from === undefined ? run : await promoteImages(run, from)).stack.config({ secrets: "available" });
-  requireOutsideRegistry(config.images, "supply-chain");
+  requireOutsideRegistry(config.images, "an SBOM or a signature");
   if (Object.keys(config.images.builds).length === 0)
     printLine(`stack ${options.stack} has no quorum:images.builds; third-party images are neither signed nor checked`);
   return config;

@@ -141,6 +141,11 @@ export const optionTable = {
     value: "IMAGE",
     help: "build this image again, on a fresh base and without the cache; can be repeated",
   },
+  "fail-on": {
+    type: "string",
+    value: "SEVERITY",
+    help: "exit with 2 if a fixable finding has at least this severity: negligible, low, medium, high or critical",
+  },
   "older-than": {
     type: "string",
     value: "AGE",

@@ -1,5 +1,5 @@
 import { list } from "../../plan/util/index.ts";
-import { type DeliveryTool, deliveryTools } from "../../plan/enums/index.ts";
+import { type DeliveryTool, deliveryTools, type Severity, severities } from "../../plan/enums/index.ts";
 import { type Command, commands } from "../command-table.ts";
 import type { OptionName } from "./option-table.ts";
 import { readTarget } from "../../engine/targets.ts";
@@ -15,6 +15,7 @@ type Converted =
   | "base-dir"
   | "head-dir"
   | "exit-code"
+  | "fail-on"
   | "for"
   | "profile"
   | "target"
@@ -35,6 +36,7 @@ interface ConvertedOptions extends StackArguments {
   readonly baseDir: string | undefined;
   readonly headDir: string | undefined;
   readonly exitCode?: boolean | undefined;
+  readonly failOn?: Severity | undefined;
   readonly dead: readonly string[];
   readonly volumes?: "refuse" | "abandon" | undefined;
   readonly profiles: readonly string[];
@@ -67,6 +69,7 @@ export function readWords(
   const volumes = oneOf("volumes", values.volumes, ["refuse", "abandon"]);
   const engine = oneOf("engine", values.engine, ["direct", "cli"]);
   const deliveryTool = oneOf("for", values.for, deliveryTools);
+  const failOn = oneOf("fail-on", values["fail-on"], severities);
   const { timeout, ...others } = values;
   const timeoutSeconds = timeout === undefined ? defaultTimeoutSeconds : Number(timeout);
   if (!Number.isInteger(timeoutSeconds) || timeoutSeconds < 1) {
@@ -91,6 +94,7 @@ export function readWords(
     baseDir: values["base-dir"],
     headDir: values["head-dir"],
     exitCode: values["exit-code"],
+    failOn,
     dead: values.dead?.split(",") ?? [],
     volumes,
     profiles: values.profile?.flatMap((names) => names.split(",")) ?? [],

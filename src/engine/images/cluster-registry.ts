@@ -77,7 +77,7 @@ export class RegistryConnection implements Disposable {
 
   /** The digest of a repository's image with this tag or digest; undefined if the registry does not have it. */
   async find(path: string, reference: string): Promise<string | undefined> {
-    const found = await this.#repository(path).find(reference);
+    const found = await this.repository(path).find(reference);
     return found.state === "found" ? found.digest : undefined;
   }
 
@@ -86,7 +86,7 @@ export class RegistryConnection implements Disposable {
     const { directory, manifest, digest, tag } = image;
     const build = basename(directory);
     const task = { name: `push of ${build}` };
-    const repository = this.#repository(path);
+    const repository = this.repository(path);
     const sent = { layers: 0, bytes: 0 };
     try {
       await this.#awaitCollection();
@@ -120,11 +120,11 @@ export class RegistryConnection implements Disposable {
   async copy(path: string, digest: string): Promise<boolean> {
     await this.#awaitCollection();
     const source = (await this.list()).find((image) => image.digest === digest)?.path;
-    const found = source === undefined ? undefined : await this.#repository(source).manifest(digest);
+    const found = source === undefined ? undefined : await this.repository(source).manifest(digest);
     if (source === undefined || found === undefined) return false;
     const { layers = [], config = [] } = found.manifest;
-    for (const blob of layers.concat(config)) await this.#repository(path).mount(blob, [source]);
-    await this.#repository(path).putFound(found, digest.replace("sha256:", digestTag));
+    for (const blob of layers.concat(config)) await this.repository(path).mount(blob, [source]);
+    await this.repository(path).putFound(found, digest.replace("sha256:", digestTag));
     return true;
   }
 
@@ -153,14 +153,14 @@ export class RegistryConnection implements Disposable {
   async list(): Promise<ListedImage[]> {
     const images: ListedImage[] = [];
     for (const path of await listRepositories(this.#host))
-      for (const tag of await this.#repository(path).tags())
+      for (const tag of await this.repository(path).tags())
         if (tag.startsWith(digestTag)) images.push({ path, digest: tag.replace(digestTag, "sha256:") });
     return images;
   }
 
   /** Deletes images, but leaves their layers to the next garbage collection. */
   async unlist(images: readonly ListedImage[]): Promise<void> {
-    for (const { path, digest } of images) await this.#repository(path).deleteManifest(digest);
+    for (const { path, digest } of images) await this.repository(path).deleteManifest(digest);
   }
 
   /**
@@ -180,7 +180,7 @@ export class RegistryConnection implements Disposable {
   }
 
   /** The registry ignores credentials. Without any, Docker's credential helper would be asked. */
-  #repository(path: string): Repository {
+  repository(path: string): Repository {
     return new Repository(this.#host, path, { username: "quorum", password: "" });
   }
 }

@@ -5,3 +5,4 @@ export * from "./rule-names.ts";
 export * from "./state-account.ts";
 export * from "./preview-stacks.ts";
 export * from "./shared-pages.ts";
+export * from "./severities.ts";

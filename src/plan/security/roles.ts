@@ -2,7 +2,7 @@
 export const roles = ["viewer", "developer", "operator", "deploy", "preview"] as const;
 export type Role = (typeof roles)[number];
 
-const viewer = ["status", "history", "output", "job list"];
+const viewer = ["status", "history", "output", "job list", "supply-chain scan"];
 const developer = [
   ...viewer,
   ...["logs", "open", "exec", "run", "restart", "job run", "alert test"],
