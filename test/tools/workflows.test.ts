@@ -182,7 +182,7 @@ describe("permissions", () => {
   });
 
   test("each job that reaches a cluster logs in first, at the one place", () => {
-    for (const { place, job } of runs(/quorum (up|down|preview|deliver|drift|ephemeral) /)) {
+    for (const { place, job } of runs(/quorum (up|down|preview|deliver|drift|ephemeral|supply-chain) /)) {
       // A cluster that the job creates needs no login.
       if (job.steps.some(({ run = "" }) => run.includes("kind create cluster"))) continue;
       // The command github only talks to GitHub.
@@ -252,6 +252,14 @@ test("a refused preview fails its step, and the comment gets the reason", async 
   const script = stepScript("workflows/reusable-review.yml", "Preview, with the images that run");
   expect((await runProcess("bash", ["-c", script], { env })).code).toBe(3);
   expect(readFileSync(join(env.RUNNER_TEMP, "Preview of prod.txt"), "utf8")).toBe("refused\n");
+});
+
+test("a stack with findings fails the scan, and the next one is still scanned", async () => {
+  fakeProgram("npx", 'echo "$*"; [[ $* != *staging* ]] || exit 2');
+  const env = { STACKS: "staging prod", FAIL_ON: "high" };
+  const { code, stdout } = await runProcess("bash", ["-c", stepScript("workflows/reusable-scan.yml", "Scan")], { env });
+  expect(stdout).toContain("quorum supply-chain scan --stack prod --fail-on high");
+  expect(code).toBe(2);
 });
 
 test("each script with a pipe has the shell that turns on pipefail", () => {

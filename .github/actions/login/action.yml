@@ -5,7 +5,7 @@ description: Gives a job its access to the clusters, the registry and the secret
 
 inputs:
   stacks: { description: "The stacks of the job, separated by spaces.", required: true }
-  purpose: { description: "deploy, preview, drift or ephemeral.", required: true }
+  purpose: { description: "deploy, preview, drift, scan or ephemeral.", required: true }
   directory: { description: The directory of Pulumi.yaml., required: true }
   variables: { description: "The variables of the repository and the environment, as JSON.", required: true }
   kubeconfig: { description: "The secret KUBECONFIG: a kubeconfig with the contexts of the stacks." }

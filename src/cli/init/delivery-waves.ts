@@ -19,6 +19,8 @@ export interface Wave {
   /** The earlier wave whose images it gets. Without one, it builds them. */
   readonly imagesFrom: string | undefined;
   readonly runner: string | undefined;
+  /** Whether its builds are in the registry of its cluster. */
+  readonly hasClusterRegistry: boolean;
 }
 
 type Build = Config["images"]["builds"][string];
@@ -80,7 +82,8 @@ export function planWaves(stacks: readonly DeliveredStack[]): Wave[] {
     if (!startsWave && source !== undefined && source === waves.at(-1)) source.stacks.push(stack.name);
     else {
       const name = areFew ? stack.name : `wave-${waves.length + 1}`;
-      waves.push({ name, first: stack, stacks: [stack.name], imagesFrom: source?.name, runner: runnerOf(stack) });
+      const [runner, hasClusterRegistry] = [runnerOf(stack), stack.cluster !== undefined];
+      waves.push({ name, first: stack, stacks: [stack.name], imagesFrom: source?.name, runner, hasClusterRegistry });
     }
   }
   return waves;

@@ -17,6 +17,7 @@ import { registryCluster } from "../../config/cluster-registry.ts";
 
 const login = ".github/actions/login/action.yml";
 const deliver = ".github/workflows/quorum-deliver.yml";
+const scan = ".github/workflows/quorum-scan.yml";
 
 /** What the callers depend on. */
 interface Repository {
@@ -80,6 +81,7 @@ export async function writeWorkflows(project: string): Promise<string[]> {
         `warning: ${path} differs from this version of quorum; unless you have edited it, delete it and run init --github again`,
     ),
     ...(written.includes(deliver) ? deliveryLines(waves, branch) : []),
+    ...(written.includes(scan) ? scanLines(waves) : []),
     ...[...stacks, template ?? []].flat().flatMap(buildWarnings),
     ...(template === undefined
       ? []
@@ -100,6 +102,19 @@ function deliveryLines(waves: readonly Wave[], branch: string): string[] {
         `${name} builds its own images, as no earlier stack has the same builds for its platform in a common quorum:images.registry`,
     ),
   ];
+}
+
+/** The account for drift can only read. It cannot reach a cluster's registry, where everyone who connects can also push. */
+const scanEnvironment = ({ name, hasClusterRegistry }: Wave): string =>
+  `${name}-${hasClusterRegistry ? "scan" : "drift"}`;
+
+function scanLines(waves: readonly Wave[]): string[] {
+  return waves
+    .filter(({ hasClusterRegistry }) => hasClusterRegistry)
+    .map(
+      (wave) =>
+        `the weekly scan reads the cluster's registry, so the environment ${scanEnvironment(wave)} needs a KUBECONFIG with the role developer, or for a tenant deploy (docs/security/scan.md)`,
+    );
 }
 
 /** quorum's repository and version, if it is installed from GitHub. */
@@ -221,6 +236,14 @@ function callers({ waves, template, branch, uses, inputs }: Repository): Record<
       daily,
       waves.map(({ name, stacks: own }) =>
         job(name, "drift", reads, { stacks: own.join(" "), environment: `${name}-drift` }),
+      ),
+    ),
+    [scan]: file(
+      "Fails if a running image has a fixable vulnerability of severity high or above; the input fail-on sets another.",
+      "Scan",
+      '  schedule: [{ cron: "47 5 * * 1" }]\n  workflow_dispatch:',
+      waves.map((wave) =>
+        job(wave.name, "scan", reads, { stacks: wave.stacks.join(" "), environment: scanEnvironment(wave) }),
       ),
     ),
     ...(template !== undefined && {

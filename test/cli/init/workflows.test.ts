@@ -79,6 +79,18 @@ test("many stacks share a job only if they share their images", async () => {
   expect(inputs.map((each) => each["stacks"])).toEqual(["a", "b c", "d", "e", "f"]);
 });
 
+test("each wave is scanned weekly, with the account for drift unless its registry is in the cluster", async () => {
+  const { read, text } = await generate({ staging: onServer({ registry }), prod: onServer() });
+  const { on, jobs } = parse(read("quorum-scan")) as Caller;
+  expect(on).toMatchObject({ schedule: [{ cron: expect.stringMatching(/^\d+ \d+ \* \* \d$/) }] });
+  expect(Object.values(jobs).map((job) => job.with)).toMatchObject([
+    { stacks: "staging", environment: "staging-drift" },
+    { stacks: "prod", environment: "prod-scan" },
+  ]);
+  expect(read("reusable-scan")).toContain("supply-chain scan");
+  expect(text.match(/environment \S+ needs a KUBECONFIG/g)).toEqual(["environment prod-scan needs a KUBECONFIG"]);
+});
+
 test("images for ARM are built on an ARM runner", async () => {
   const preview = {
     "quorum:edition": 4,

@@ -202,7 +202,9 @@ describe("init --github", () => {
       ".github/actions/login/action.yml": "mine",
     });
     await shop.shell(`${init} --github`);
-    expect(await shop.shell("ls .github/workflows")).toBe("quorum-deliver.yml\nquorum-drift.yml\nquorum-review.yml\n");
+    expect(await shop.shell("ls .github/workflows")).toBe(
+      "quorum-deliver.yml\nquorum-drift.yml\nquorum-review.yml\nquorum-scan.yml\n",
+    );
     expect(shop.read(".github/workflows/quorum-deliver.yml")).toContain(
       "uses: acme/quorum/.github/workflows/reusable-deploy.yml@v0.2.0\n",
     );
