@@ -85,6 +85,7 @@ const table = {
     serial: ["etcd-maintenance", "traefik-alerts"],
     paths: [
       ...["components/programs/databases/", "src/operations/backup/dump-"],
+      ...["src/operations/scan/", "src/oci/image-layout", "src/cli/app/scan-report"],
       ...ingress,
       ...["data/rules/", "components/programs/etcd-care/", "tools/package/", "Pulumi.prod.yaml"],
       "components/programs/volume-backup.sh",
@@ -120,7 +121,7 @@ const table = {
         "local/ oci/ roots/ engine/images/ import/project/ plan/images/ plan/platform/registry system/proxy",
       ),
       ...under("src/cli", "init/ launch"),
-      ...under("src/operations", "images/ supply-chain/"),
+      ...under("src/operations", "images/ scan/ supply-chain/"),
       ...under("src/cli/commands", "build-image init inspect local start supply-chain"),
       ...under("components", "image/ platform/registry"),
       ...[
@@ -250,7 +251,7 @@ const table = {
     paths: [
       ...controlPlane,
       ...ingress,
-      ...["src/cli/init/", "src/operations/images/cluster-images"],
+      ...["src/cli/init/", "src/operations/images/cluster-images", "src/operations/scan/fetch-image"],
       ...["src/plan/previews/", "src/operations/previews/", "components/programs/registry-proxy"],
       ...under("src/operations/deploy", "certificates check-capacity dns-records hold-orders unchanged-hosts"),
       ...under("src", "plan/capacity/ plan/platform/registry program/cluster-registry"),

@@ -5,6 +5,7 @@ import { Internet } from "../../e2e/support/rented/internet.ts";
 import { packageArchive } from "../../support/package-archive.ts";
 import { smallApp } from "../../support/user-repository.ts";
 import { startContainerdStore } from "../support/containerd-store.ts";
+import { grypeWithDatabase, vulnerableFiles } from "../support/grype-database.ts";
 import { ServerOwner } from "../../e2e/support/rented/server-owner.ts";
 import { smallServer } from "../../e2e/support/rented/small-shop.ts";
 import { stackDifferences } from "../../e2e/support/rented/differences.ts";
@@ -64,6 +65,20 @@ describe("a server whose owner builds with Docker's containerd store", () => {
     shop.write(smallApp("changed", 8080));
     expect(await shop.typed(up)).toMatch(/sent 1 of \d+ layers/);
     expect(await answer()).toBe("changed\n");
+  });
+
+  test("a scan reads that registry, and reports a vulnerable package until it is updated", async () => {
+    using grype = await grypeWithDatabase();
+    shop.env = { ...shop.env, ...grype.env };
+    const scan = "npx quorum supply-chain scan --stack prod --fail-on high 2>&1";
+    shop.write(vulnerableFiles("1.0.0", "vendor"));
+    await shop.typed(up);
+    expect(await shop.shown(`${scan} || echo "code $?"`)).toMatch(
+      /^shop: registry\.quorum\.internal\/[^]*high +QTEST-1 +leaky-bucket[^]*--rebuild shop[^]*^code 2/m,
+    );
+    shop.write(vulnerableFiles("1.0.1", "vendor"));
+    await shop.typed(up);
+    expect(await shop.shown(scan)).toContain("0 fixable findings in 1 image");
   });
 
   test("refuses the stack of another repository with the same names, before that is built", async () => {
