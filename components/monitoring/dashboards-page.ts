@@ -17,6 +17,7 @@ import {
   ports,
   tlsFiles,
 } from "../../src/plan/catalog/index.ts";
+import type { ServiceMap } from "../../src/plan/service-map/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { configMapVolume, partFiles } from "../platform/part-files.ts";
@@ -38,6 +39,8 @@ export interface DashboardsPageArgs {
   readonly scrapeIntervalSeconds?: number;
   /** Information about the stack for the home page. @default none */
   readonly stack?: SiteStack | undefined;
+  /** The services and their connections for the home page. A map of more than 200 KiB is omitted. @default none */
+  readonly map?: ServiceMap | undefined;
   /** Links to data that Prometheus does not have. @default none */
   readonly links?: SiteLinks;
   /** Runbooks that alerts link to, as Markdown by file name. @default none: links to relative paths are omitted */
@@ -92,7 +95,7 @@ export class DashboardsPage extends pulumi.ComponentResource {
       hasRunbooks: runbooks !== undefined,
     });
     const data = [
-      configMap("site", { "site.json": JSON.stringify(site, undefined, 2) }),
+      configMap("site", { "site.json": JSON.stringify(site, undefined, 2), "map.json": mapFile(args.map) }),
       ...(runbooks === undefined ? [] : [configMap("runbooks", runbooks)]),
       ...planDashboards(dashboards, "folder")
         .flatMap(({ configMaps }) => configMaps)
@@ -106,6 +109,14 @@ export class DashboardsPage extends pulumi.ComponentResource {
       ...tlsVolume(args.tls),
     ];
   }
+}
+
+/** A client-side apply copies a ConfigMap into an annotation, which can have 256 KiB. */
+const maxMapBytes = 200 * 1024;
+
+function mapFile(map: ServiceMap | undefined): string {
+  const json = JSON.stringify(map ?? null);
+  return json.length > maxMapBytes ? "null" : json;
 }
 
 function serverConfig({ prometheus, tls }: DashboardsPageArgs): Record<string, string> {

@@ -57,17 +57,26 @@ const rows: readonly Row[] = [
     metrics:
       "redis_(up|instance_info|(connected|blocked|max)_clients|memory_.+|db_keys|(commands_processed|evicted_keys|keyspace_.+|rejected_connections)_total)",
     server: ({ image, command = [], args = [], resources: { memoryLimitMiB } }, address) => {
-      const words = [...command, ...args];
-      const isServer = /^(-|\S+\.conf$)/.test(words[0] ?? "-") || /\b(redis|valkey)-server\b/.test(words.join(" "));
-      const isRedis = /(^|\/)(redis|valkey)$/.test(parseImage(image)?.repository ?? "") && !/bitnami/.test(image);
-      if (!isRedis || !isServer || words.includes("--sentinel")) return undefined;
+      if (!isRedisServer({ image, command, args })) return undefined;
       return {
-        env: { REDIS_ADDR: `redis://${address}`, REDIS_PASSWORD: redisPassword(words) },
+        env: { REDIS_ADDR: `redis://${address}`, REDIS_PASSWORD: redisPassword([...command, ...args]) },
         capacityBytes: memoryLimitMiB && memoryLimitMiB * 2 ** 20,
       };
     },
   },
 ];
+
+/** Whether a service runs the server of Redis or Valkey, and not a client or a sentinel. */
+export function isRedisServer({
+  image,
+  command = [],
+  args = [],
+}: Pick<DatabaseService, "image" | "command" | "args">): boolean {
+  const words = [...command, ...args];
+  const isServer = /^(-|\S+\.conf$)/.test(words[0] ?? "-") || /\b(redis|valkey)-server\b/.test(words.join(" "));
+  const isRedis = /(^|\/)(redis|valkey)$/.test(parseImage(image)?.repository ?? "") && !/bitnami/.test(image);
+  return isRedis && isServer && !words.includes("--sentinel");
+}
 
 /** Of a shell's script only a variable is taken: a literal may be part of a secret, which would no longer be recognized as one. */
 function redisPassword(words: readonly string[]): string {

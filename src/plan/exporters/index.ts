@@ -1,1 +1,2 @@
+export { isRedisServer } from "./databases.ts";
 export { planExporters } from "./exporters.ts";

@@ -8,6 +8,7 @@ import { datasourceUids } from "../../plan/monitoring/index.ts";
 import { scrapeJobs, steadyInterval } from "../../plan/monitoring/scrape/index.ts";
 import { seriesPresence, type ParsedQueries } from "../../plan/monitoring/rules/index.ts";
 import { namespaceRoleOf } from "../../plan/calls/index.ts";
+import { planServiceMap } from "../../plan/service-map/index.ts";
 import { pageUrls } from "../../plan/urls/index.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
@@ -29,7 +30,8 @@ export function createDashboards(context: StackContext, platform: Platform): voi
 
 type Presence = ReturnType<typeof hasSeries>;
 
-function createPage({ config, provider, images, stack }: StackContext, platform: Platform, canHave: Presence): void {
+function createPage(context: StackContext, platform: Platform, canHave: Presence): void {
+  const { config, provider, images, stack, connections } = context;
   const { monitoring } = config;
   const { dashboards, prometheus } = monitoring;
   const urls = pageUrls(config);
@@ -48,6 +50,7 @@ function createPage({ config, provider, images, stack }: StackContext, platform:
       prometheus: insideUrl("prometheus", monitoring.tls !== undefined),
       scrapeIntervalSeconds: steadyInterval(prometheus.scrapeIntervalSeconds),
       stack: { name: stack, urls: others, skipped: config.skipped },
+      map: planServiceMap(config, connections.connections),
       links: {
         ...(logs && { logs }),
         ...(traces && { traces }),

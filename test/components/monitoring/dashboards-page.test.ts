@@ -86,6 +86,23 @@ describe("DashboardsPage", () => {
     expect(await hash({ dashboards: args.dashboards.slice(0, 3) })).toEqual(await hash({}));
     expect(await hash({ prometheus: "http://other:9090" })).not.toEqual(await hash({}));
   });
+
+  it("serves a map from the same pod, unless it is too large for a ConfigMap's annotation", async () => {
+    const mapOf = (length: number) => {
+      const nodes = Array.from({ length }, (_, index) => ({
+        id: `${index}`,
+        kind: "host" as const,
+        name: "a",
+        workloads: [],
+      }));
+      return { nodes, edges: [], upstreams: {}, isUnenforced: false };
+    };
+    const served = async (length: number) =>
+      JSON.parse(((await make({ map: mapOf(length) })).get("dashboards-site").inputs as any).data["map.json"]);
+    expect(await served(3)).toEqual(mapOf(3));
+    expect(await served(5000)).toBeNull();
+    expect(await podOf({ map: mapOf(3) })).toEqual(await podOf());
+  });
 });
 
 describe("a stack", () => {
@@ -148,6 +165,10 @@ describe("a stack", () => {
       urls: { app: "http://localhost:9376", prometheus: "http://localhost:9090" },
       skipped: [{ name: "grafana", reason: "image grafana is unavailable here" }],
     });
+    expect(JSON.parse(site.data["map.json"]).edges).toEqual([
+      { from: "visitors", to: "services.metricsdemo" },
+      { from: "jobs.run-api-job", to: "services.metricsdemo" },
+    ]);
     const policy = recording
       .ofType("NetworkPolicy")
       .find(({ inputs }) => (inputs as any).metadata.name === "part-dashboards");

@@ -1,0 +1,1 @@
+export { planServiceMap, type ServiceMap } from "./service-map.ts";
