@@ -86,6 +86,9 @@ test.each([
   ["Deployment", "web", ["web-6d4f8c9b75-x7k2p"], ["web-admin-6d4f8c9b75-x7k2p", "web-frontend-x7k2p", "web-0"]],
   ["StatefulSet", "db", ["db-0", "db-12"], ["db-replica-0", "db-0-x7k2p"]],
   ["DaemonSet", "agent", ["agent-x7k2p"], ["agent-6d4f8c9b75-x7k2p", "agent-linux"]],
+  ["CronJob", "report", ["report-29000000-x7k2p"], ["report-daily-29000000-x7k2p", "report-0"]],
+  ["Job", "seed", ["seed-0123abcdef-x7k2p", "seed-0123abcdef-2-x7k2p", "seed-x7k2p"], ["seed-more-x7k2p"]],
+  ["Cluster", "main", ["main-1"], ["main-1-initdb-x7k2p"]],
 ])("the pod pattern of a %s %s matches no other workload's pods", (kind, name, own, others) => {
   const pattern = new RegExp(`^(?:${podsOf(kind, name)})$`);
   expect(own.filter((pod) => !pattern.test(pod))).toEqual([]);

@@ -84,6 +84,8 @@ function timeOf({ fires, since, until }: LinkedAlert): [string, string][] {
 export function podsOf(kind: string, name: string): string {
   // Kubernetes' random names have no vowels, and no digits that look like them.
   const random = "[b-df-hj-np-tv-z2-9]";
-  if (kind === "StatefulSet") return `${name}-[0-9]+`;
+  if (kind === "StatefulSet" || kind === "Cluster") return `${name}-[0-9]+`;
+  // The name of a run has its time, or the hash of a one-off job. The pods of an indexed Job have their index too.
+  if (kind === "CronJob" || kind === "Job") return `${name}(-[0-9a-f]{8,10})?(-[0-9]+)?-${random}{5}`;
   return kind === "Deployment" ? `${name}-${random}{6,10}-${random}{5}` : `${name}-${random}{5}`;
 }

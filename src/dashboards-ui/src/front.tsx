@@ -3,19 +3,21 @@ import { formatValue } from "@perses-dev/core";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useEffect } from "react";
 import { Link as RouterLink } from "react-router-dom";
-import { dashboardOf, podsOf } from "./alert-links.ts";
+import { dashboardOf } from "./alert-links.ts";
 import { aboutOf, alerts, type SeenAlert } from "./alerts.tsx";
 import { DashboardList } from "./dashboard-list.tsx";
+import { ServiceMap } from "./map/service-map.tsx";
+import { Part } from "./part.tsx";
+import { PodLinks } from "./pod-links.tsx";
 import { type Check, missingMeasurements, type Service, services } from "./services.tsx";
 import { useSite } from "./site.tsx";
-import { addresses, keyOf, type Workload, workloads } from "./stack.tsx";
+import { addresses, keyOf, refetchInterval, type Workload, workloads } from "./stack.tsx";
 import { highErrorRatio, verdictOf } from "./verdict.ts";
 
-const refetchInterval = 15_000;
 /** Those with a problem are first. */
 const mostServices = 20;
 
-/** The overview: services with their release and requests, alerts, other workloads, addresses, dashboards, and skipped components. */
+/** The overview: the map, services with their release and requests, alerts, other workloads, addresses, dashboards, and skipped components. */
 export function Front() {
   const { stack } = useSite();
   const runs = useQuery({ queryKey: ["workloads"], queryFn: workloads, refetchInterval });
@@ -49,6 +51,10 @@ export function Front() {
       <Typography variant="h1" sx={{ mb: 1, display: { xs: "none", sm: "block" } }}>{`Stack ${stack.name}`}</Typography>
       {problem !== null && <Alert severity="error">{String((problem as Error).message)}</Alert>}
       {verdict && <Alert severity={verdict.severity}>{verdict.text}</Alert>}
+      <ServiceMap
+        workloads={runs.isError ? undefined : runs.data}
+        services={served.isError ? undefined : served.data}
+      />
       {listed.length > 0 && (
         <Part title="Services">
           {listed.map((service) => (
@@ -237,41 +243,6 @@ function Readiness({ ready, wanted }: Pick<Workload, "ready" | "wanted">) {
   const color = wanted === 0 ? "default" : ready >= wanted ? "success" : "error";
   return (
     <Chip size="small" label={wanted === 0 ? "paused" : `${ready} of ${wanted}`} color={color} variant="outlined" />
-  );
-}
-
-/** @param workloads of one namespace */
-function PodLinks({ workloads: all }: { readonly workloads: readonly Workload[] }) {
-  const { links } = useSite();
-  const namespace = all[0]?.namespace;
-  if (namespace === undefined) return null;
-  const query = `{namespace="${namespace}",pod=~"${all.map(({ kind, name }) => podsOf(kind, name)).join("|")}"}`;
-  const variables = [
-    ["var-namespace", namespace],
-    ["var-workload", all.map(({ name }) => name).join()],
-  ];
-  return (
-    <>
-      <Link component={RouterLink} to={`/d/quorum-pods?${new URLSearchParams(variables)}`}>
-        Pods
-      </Link>
-      {links.logs !== undefined && (
-        <Link href={`${links.logs}?#/?${new URLSearchParams({ query })}`} target="_blank" rel="noopener">
-          Logs
-        </Link>
-      )}
-    </>
-  );
-}
-
-function Part({ title, children }: { readonly title: string; readonly children: ReactNode }) {
-  return (
-    <Box component="section" sx={{ mt: 3 }}>
-      <Typography variant="h2" sx={{ mb: 1 }}>
-        {title}
-      </Typography>
-      {children}
-    </Box>
   );
 }
 

@@ -1,6 +1,9 @@
 import { asOfScrape, lastScrape } from "./last-scrape.ts";
 import { prometheusUrl } from "./prometheus-url.tsx";
 
+/** Milliseconds after which the overview repeats its queries. */
+export const refetchInterval = 15_000;
+
 /** One value of an instant query, with its labels. */
 export interface Sample {
   readonly labels: Readonly<Record<string, string>>;
@@ -24,7 +27,7 @@ export async function ask(query: string): Promise<Sample[]> {
 }
 
 /** A function that returns the last known values of a metric of kube-state-metrics, all from the same scrape. */
-async function lastState(): Promise<(metric: string) => Promise<Sample[]>> {
+export async function lastState(): Promise<(metric: string) => Promise<Sample[]>> {
   const [scrape] = await ask(lastScrape);
   return async (metric) => (scrape === undefined ? [] : ask(asOfScrape(metric, scrape.value)));
 }
