@@ -9,6 +9,7 @@ import {
   size,
   withBrowser,
 } from "./support/dashboard-page.ts";
+import { mapLines } from "./support/map-page.ts";
 import { eventually } from "./support/quorum.ts";
 
 describe.skipIf(!hasDashboardsPage)("dashboards in a browser:", () => {
@@ -21,6 +22,13 @@ describe.skipIf(!hasDashboardsPage)("dashboards in a browser:", () => {
     for (const expected of ["Stack dev", "apps/metricsdemo", "http://localhost:9376"])
       expect(words).toContain(expected);
     for (const { title } of dashboards) expect(words).toContain(title);
+    expect(await mapLines(page)).toEqual(
+      expect.arrayContaining([
+        "run-api-job → metricsdemo: not measured",
+        expect.stringMatching(/^service metricsdemo: .*\d of 2 ready/),
+        expect.stringMatching(/^job run-api-job: (running|last run)/),
+      ]),
+    );
     expect(page.errors).toEqual([]);
     await page.close();
   });

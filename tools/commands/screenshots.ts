@@ -36,6 +36,8 @@ async function take(browser: Browser, url: string, file: string): Promise<string
   const page = await browser.open(url, size);
   try {
     await page.settled();
+    if (!(await page.read<boolean>(`document.querySelector("[data-node]") !== null`)))
+      return `${url} has no map; run npx quorum up first`;
     const picture = await page.picture();
     if (picture.length < minBytes) return `${url} had drawn nothing yet`;
     if (picture.length > maxBytes) return `${url} gives ${picture.length} bytes, but ${maxBytes} is the most`;

@@ -86,6 +86,11 @@ export class Page {
     return this.#tab.evaluate(expression);
   }
 
+  /** Presses a key, such as `Enter`, on the focused element. */
+  press(key: string): Promise<void> {
+    return this.#tab.keyboard.press(key);
+  }
+
   /** A PNG screenshot. */
   picture(): Promise<Buffer> {
     return this.#tab.screenshot();

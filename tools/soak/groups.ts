@@ -57,6 +57,7 @@ const networkPolicies = [
   ...under("src/plan", "calls/ connections/"),
   ...under("components/platform", "connections network-policies policy-enforcer"),
 ];
+const serviceMap = ["src/dashboards-ui/src/map/", "src/plan/service-map/"];
 
 const istioImages = ["istiod", "istio-proxy", "istio-cni"];
 const pulumi = ["pulumi", "pulumi-kubernetes"] as const;
@@ -78,7 +79,7 @@ const table = {
   },
   "no-cluster": {
     fixture: "none",
-    needs: { programs: ["etcd", "prometheus", "kubeconform"], tools: ["helm", "schemas", "test tools"] },
+    needs: { programs: ["etcd", "prometheus", "kubeconform"], tools: ["helm", "schemas", "test tools", "chromium"] },
     buildsAhead: { programs: ["traefik", "alertmanager", "pulumi"] },
     overlap: { file: "remote-write" },
     // Beside a busy file, etcd can lose its leader, and Prometheus can miss scrapes.
@@ -86,6 +87,7 @@ const table = {
     paths: [
       ...["components/programs/databases/", "src/operations/backup/dump-"],
       ...["src/operations/scan/", "src/oci/image-layout", "src/cli/app/scan-report"],
+      ...serviceMap,
       ...ingress,
       ...["data/rules/", "components/programs/etcd-care/", "tools/package/", "Pulumi.prod.yaml"],
       "components/programs/volume-backup.sh",
@@ -209,7 +211,7 @@ const table = {
       ...["components/monitoring/", "docs/runbooks/"],
       ...under("data", "alertmanager/ dashboards/ rules/"),
       ...under("src", "dashboards-ui/ cli/commands/alert program/monitoring/ program/existing-monitoring"),
-      ...under("src/plan", "catalog/monitoring exporters/ monitoring/"),
+      ...under("src/plan", "catalog/monitoring exporters/ monitoring/ service-map/"),
       ...under("src/config/schema", "alertmanager existing-monitoring monitoring prometheus"),
       ...under("src/local/toolchain", "alertmanager/ oauth2-proxy/ opentelemetry prometheus victoria-logs/"),
     ],
@@ -217,10 +219,16 @@ const table = {
   mesh: {
     fixture: "registry",
     except: { ingress: "dev" },
-    needs: { tools: ["helm"] },
+    needs: { tools: ["helm", "chromium"] },
     buildsAhead: { programs: ["cert-manager", "pebble"], images: [...istioImages, "traefik"], imagesOf: "mesh" },
     overlap: { file: "long-requests" },
-    paths: [...mesh, ...ingress, ...networkPolicies, ...under("src/local/toolchain", "cert-manager/ traefik/")],
+    paths: [
+      ...mesh,
+      ...ingress,
+      ...networkPolicies,
+      ...serviceMap,
+      ...under("src/local/toolchain", "cert-manager/ traefik/"),
+    ],
   },
   "one-host": {
     fixture: "registry",

@@ -7,10 +7,12 @@ import { runProcess } from "../../../src/system/process.ts";
 import { seriesOf } from "../../data/rules/other-programs.ts";
 import { commandsOf } from "../../docs/commands.ts";
 import { connectionMatrix } from "../../e2e/support/connection-matrix.ts";
+import { mapLines, nodeText, saveScreenshot } from "../../e2e/support/map-page.ts";
 import { blockWith } from "../../support/code-blocks.ts";
 import { times } from "../support/pay-chain.ts";
 import { succeed, type CommandResult } from "../../e2e/support/quorum.ts";
 import { projectRoot, stateDir } from "../../../src/system/paths.ts";
+import { Browser } from "../../../tools/docs/browser.ts";
 
 type Map = Readonly<Record<string, unknown>>;
 type Config = Readonly<Record<string, Map>>;
@@ -111,6 +113,40 @@ describe("the mesh sample stack", () => {
     expect(Math.abs((seen["v0.3"] ?? 0) - 40)).toBeLessThan(25);
     expect(Math.abs((seen["v0.1"] ?? 0) - 180)).toBeLessThan(41);
     expect(await payments(20, { baggage: "tester=yes" })).toEqual({ "v0.3": 20 });
+  });
+
+  test("shows on its map the shares of the payments that were sent, and a refused call", async ({ onTestFinished }) => {
+    const browser = await Browser.start();
+    onTestFinished(() => browser.end());
+    const page = await browser.open("http://localhost:3002/dashboards/", { width: 1400, height: 900 });
+    const within = (seconds: number) => ({ timeout: seconds * 1000, interval: 2000 });
+    const edge = async () => (await mapLines(page)).find((line) => line.startsWith("svca → svcb: ")) ?? "";
+    // The map covers five minutes, which the earlier payments must have left.
+    await expect.poll(edge, within(420)).toBe("svca → svcb: no requests");
+
+    // Those of testers move the shares away from the weights.
+    const [others, testers] = [await payments(450), await payments(150, { baggage: "tester=yes" })];
+    const versions = ["v0.1", "v0.2", "v0.3"];
+    const sent = versions.map((version) => ((others[version] ?? 0) + (testers[version] ?? 0)) / 6);
+    const largestDifference = async () => {
+      const text = await nodeText(page, "services.svcb");
+      const shown = versions.map((version) => Number(new RegExp(`${version} (\\d+)%`).exec(text)?.[1]));
+      console.log(`sent: ${sent.map((share) => share.toFixed(1)).join(", ")} %; shown: ${text}`);
+      return Math.max(...shown.map((share, index) => Math.abs(share - (sent[index] ?? 0))));
+    };
+    // A pod that the autoscaler adds has sent some requests before its first scrape.
+    await expect.poll(largestDifference, within(90)).toBeLessThan(3);
+    // 600 payments in five minutes are two each second.
+    await expect.poll(edge, within(60)).toMatch(/^svca → svcb: (1\.[7-9]|2\.[0-2])\/s · [\d.]+ m?s, 0% errors$/);
+    expect(await mapLines(page)).toEqual(
+      expect.arrayContaining([expect.stringMatching(/^svcb → msgd: .*, 0% errors$/), "visitors → svca: not measured"]),
+    );
+    await saveScreenshot(page, "map-mesh-canary");
+
+    expect(await fromSvca("POST", "http://svcb/notify")).toBe("403 RBAC: access denied");
+    await expect.poll(edge, within(90)).toMatch(/, probably refused$/);
+    expect(await nodeText(page, "services.svcb")).toContain("refused calls");
+    await saveScreenshot(page, "map-mesh-refused");
   });
 
   test("has every metric and label that critical alerts read from Istio", async () => {
