@@ -7,7 +7,7 @@ import type { Outputs, UpOptions } from "../../engine/engine.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { writeUnavailable } from "../../engine/stack-file/unavailable.ts";
 import { releaseLine } from "../../local/local-kubernetes.ts";
-import { allowCompiling, announceParts, hostParts } from "../../local/toolchain/index.ts";
+import { allowCompiling, announceParts, hasParts, hostParts } from "../../local/toolchain/index.ts";
 import { recordFirstResponse, recordPhases } from "../../system/phases.ts";
 import { interrupt, pause } from "../../system/process.ts";
 import { deployStack } from "../../operations/deploy/deploy-stack.ts";
@@ -60,9 +60,15 @@ function printNextSteps({ outputs = {}, options, stack, log }: DeployRun): void 
   if (lines.length > 0) log(`\n${lines.join("\n")}`);
 }
 
+/** Images of the components from which the overview reads its services and alerts. */
+const overviewSources: readonly string[] = [parts.prometheus, parts.alertmanager, parts.kubeStateMetrics].flatMap(
+  ({ images }) => images,
+);
+
 /**
  * Creates this machine's local hosts and deploys the stack on them. If images still have to be pulled or built, the apps are deployed
- * first, and work in the meantime; otherwise everything is deployed together, and the apps are still ready before their monitoring.
+ * first, and work in the meantime, and the dashboards follow before the last programs are compiled. Otherwise everything is deployed
+ * together, and the apps are still ready before their monitoring.
  */
 async function startLocalCluster(run: Run, options: Options): Promise<Run> {
   const config = run.stack.config();
@@ -99,14 +105,13 @@ async function startLocalCluster(run: Run, options: Options): Promise<Run> {
     catalog[name]?.recipe === undefined || (parts.dashboards.images as readonly string[]).includes(name);
   const platform = images.ensureImages(remaining, printLine);
   const early = platform.then(() => images.ensureImages(later.filter(isEarly), printLine));
-  const ready = early.then(() =>
-    images.ensureImages(
-      later.filter((name) => !isEarly(name)),
-      printLine,
-    ),
-  );
+  const withRecipes = later.filter((name) => !isEarly(name));
+  const sources = withRecipes.filter((name) => overviewSources.includes(name));
+  const last = withRecipes.filter((name) => !sources.includes(name));
+  const overview = early.then(() => images.ensureImages(sources, printLine));
+  const ready = overview.then(() => images.ensureImages(last, printLine));
   // They are awaited below; until then a failure must not count as an unhandled rejection.
-  for (const promise of [platform, early, ready]) promise.catch(() => undefined);
+  for (const promise of [platform, early, overview, ready]) promise.catch(() => undefined);
   try {
     const isStaged = !(await images.hasImages(remaining));
     if (isStaged) {
@@ -119,7 +124,15 @@ async function startLocalCluster(run: Run, options: Options): Promise<Run> {
       writeUnavailable(workspace, options.stack, [...unavailable, ...later]);
       run = await deploy({ isStage: true });
     }
-    writeUnavailable(workspace, options.stack, [...unavailable, ...(await early)]);
+    unavailable.push(...(await early));
+    await overview;
+    // Only the compiler takes long enough to be worth another deployment.
+    if (sources.length > 0 && !hasParts(images.partsOf(await images.imagesToBuild(last)))) {
+      writeUnavailable(workspace, options.stack, [...unavailable, ...last]);
+      run = await deploy({ isStage: true });
+      await announceOverview(run, options);
+    }
+    writeUnavailable(workspace, options.stack, unavailable);
     const afterApply = ({ outputs = {} }: DeployRun) => openPorts(config, outputs, options);
     return await deploy(
       { caller: areNew ? "local-start" : "local-resume", afterApply },
@@ -172,6 +185,14 @@ function announceApps(config: Config, options: Options): (outputs: unknown) => P
     const responding = Object.values(urls).join(", ");
     if (responding !== "") printLine(`the apps respond: ${responding}; deploying the monitoring`);
   };
+}
+
+/** Reports the dashboards once they respond, if the stack has any. */
+async function announceOverview({ stack, outputs = {} }: DeployRun, options: Options): Promise<void> {
+  const { dashboards } = (outputs["urls"] ?? {}) as Readonly<Record<string, string>>;
+  if (dashboards === undefined) return;
+  await openPorts(stack.config(), { urls: { dashboards } }, options);
+  printLine(`the dashboards respond: ${dashboards}; the rest of the monitoring is still being compiled`);
 }
 
 /** Forwards this machine's ports to the cluster, and waits until they respond. */

@@ -75,7 +75,7 @@ type Log = (line: string) => void;
 const sites = new ReleaseSites();
 const timeLeft = new TimeLeft();
 
-/** Announces all components that will be needed, so that the first build can estimate the total time. */
+/** Announces all components that will be needed, so that the remaining time can be estimated. */
 export function announceParts(names: Iterable<ToolchainPartName>): void {
   timeLeft.expect([...names].filter((name) => !existsSync(partDir(name))));
 }

@@ -42,11 +42,12 @@ export class TimeLeft {
     this.#usual += defaultSeconds[part] ?? ofOthers;
   }
 
-  /** Such as "left: 9 programs, about 12 min"; empty if nothing is left. */
+  /** Such as "left: 9 programs, about 12 min"; empty if nothing is left. Machines differ too much for a time before the first build has ended. */
   toString(): string {
     if (this.#parts.size === 0) return "";
+    const left = `left: ${count(this.#parts.size, "program")}`;
+    if (this.#usual === 0) return left;
     const defaults = [...this.#parts].reduce((sum, part) => sum + (defaultSeconds[part] ?? ofOthers), 0);
-    const speed = this.#usual === 0 ? 1 : this.#took / this.#usual;
-    return `left: ${count(this.#parts.size, "program")}, about ${Math.ceil((defaults * speed) / 2 / 60)} min`;
+    return `${left}, about ${Math.ceil((defaults * this.#took) / this.#usual / 2 / 60)} min`;
   }
 }
