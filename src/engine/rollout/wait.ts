@@ -180,8 +180,14 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
     }
     identities = pending.map(({ object }) => identityOf(object));
     // Visitors get the errors of a failing release until it is rolled back.
-    await pause(now - started < 10_000 || erring.length > 0 ? 1000 : 2000);
+    await pause(erring.length > 0 ? 1000 : pollMilliseconds(now - started));
   }
+}
+
+/** The pause grows with the time already waited: a controller only needs moments to see a change, and most pods start within a minute. */
+function pollMilliseconds(waited: number): number {
+  if (waited < 1000) return 200;
+  return waited < 60_000 ? 1000 : 2000;
 }
 
 /** Whether it takes as long as the data are large: a migration, or a Job that imports, recovers or clones an instance of CloudNativePG. */

@@ -81,6 +81,16 @@ describe("waiting for objects", () => {
     ]);
   });
 
+  test.each([
+    [0.1, 0.2],
+    [0.7, 0.8],
+    [10.5, 11],
+    [70.5, 72],
+  ])("notices what is ready after %d s within %d s", async (readyAt, noticedAt) => {
+    const run = wait((seconds) => ({ objects: [web(seconds < readyAt ? 0 : 2)] }), [web(0)]);
+    expect(await after(noticedAt * 1000, run)).toBe("ready");
+  });
+
   test("names three of many, and counts the others", async () => {
     const others = ["a", "b", "c", "d", "e"].map((name) => ({ ...web(0), metadata: { name, namespace: "apps" } }));
     const run = wait((seconds) => ({ objects: seconds < 5 ? others : [] }), others);
