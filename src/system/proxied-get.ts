@@ -15,6 +15,10 @@ interface Resource {
   readonly namespaced: boolean;
 }
 
+interface ApiGroup {
+  readonly preferredVersion?: { readonly groupVersion: string };
+}
+
 interface ApiObject {
   readonly apiVersion: string;
   readonly kind: string;
@@ -45,7 +49,10 @@ const options = {
 } as const;
 
 /** The APIs in which a resource is looked for by its plain name. kubectl also prefers them to those of operators. */
-const builtInApis = ["v1", "apps/v1", "batch/v1"];
+const builtInApis = [
+  ...["v1", "apps/v1", "batch/v1"],
+  ...["networking", "rbac.authorization", "coordination", "storage"].map((group) => `${group}.k8s.io/v1`),
+];
 /** kubectl reads longer lists in pages of this size. */
 const pageSize = "500";
 
@@ -91,13 +98,11 @@ export async function proxiedGet(api: Api, args: readonly string[], input = ""):
       return printed(object && shown(object));
     }
     const { selector: labelSelector = "", "field-selector": fieldSelector = "" } = values;
-    const query = new URLSearchParams({ labelSelector, fieldSelector, limit: pageSize }).toString();
     return await listOf(
       types.split(",").map(async (type) => {
         const resource = await resourceNamed(api, type);
         const path = pathOf(resource, values.namespace, values["all-namespaces"]);
-        const { metadata, items } = bodyOf(await api.read(`${path}?${query}`)) as ApiList;
-        if (metadata?.continue) throw new NeedsKubectl();
+        const items = await readList(api, path, { labelSelector, fieldSelector, limit: pageSize });
         return items.map((item) => ({ ...item, apiVersion: resource.apiVersion, kind: resource.kind }));
       }),
     );
@@ -121,6 +126,13 @@ async function readObject(api: Api, path: string, name: string, mayBeMissing: bo
   return mayBeMissing && reason === "NotFound" && details?.name === name ? [] : [bodyOf(response) as ApiObject];
 }
 
+async function readList(api: Api, path: string, query: Readonly<Record<string, string>>): Promise<ApiList["items"]> {
+  const { metadata, items } = bodyOf(await api.read(`${path}?${new URLSearchParams(query).toString()}`)) as ApiList;
+  return metadata?.continue
+    ? [...items, ...(await readList(api, path, { ...query, continue: metadata.continue }))]
+    : items;
+}
+
 const apiPath = (apiVersion: string): string => `${apiVersion === "v1" ? "/api" : "/apis"}/${apiVersion}`;
 
 function pathOf({ apiVersion, name, namespaced }: Resource, namespace = "", isEverywhere = false): string {
@@ -130,23 +142,41 @@ function pathOf({ apiVersion, name, namespaced }: Resource, namespace = "", isEv
   return `${apiPath(apiVersion)}/namespaces/${encodeURIComponent(namespace)}/${name}`;
 }
 
-const resourceNamed = (api: Api, type: string): Promise<Resource> =>
-  findResource(api, builtInApis, ({ name, kind, shortNames = [] }) =>
-    [name, kind.toLowerCase(), ...shortNames].includes(type),
+/** @param type `NAME`, `NAME.GROUP` or `NAME.VERSION.GROUP`, where the name can also be a kind */
+async function resourceNamed(api: Api, type: string): Promise<Resource> {
+  const [wanted = "", ...qualifiers] = type.toLowerCase().split(".");
+  return findResource(api, await apisOf(api, qualifiers), ({ name, kind, shortNames = [] }) =>
+    [name, kind.toLowerCase(), ...shortNames].includes(wanted),
   );
+}
+
+/** The APIs that the parts of a type after its name select. A group without a version stands for its preferred one. */
+async function apisOf(api: Api, qualifiers: readonly string[]): Promise<readonly string[]> {
+  const [version, ...rest] = qualifiers;
+  if (version === undefined) return builtInApis;
+  const group = rest.join(".");
+  if (/^v\d+((alpha|beta)\d+)?$/.test(version)) return [group === "" ? version : `${group}/${version}`];
+  const { preferredVersion } = (await discover(api, `/apis/${qualifiers.join(".")}`)) as ApiGroup;
+  return preferredVersion === undefined ? [] : [preferredVersion.groupVersion];
+}
+
+function discover({ read, discovery }: Api, path: string): Promise<unknown> {
+  const listed = discovery.get(path) ?? read(path).then(bodyOf);
+  discovery.set(path, listed);
+  // The deployment may yet create this API.
+  listed.catch(() => discovery.delete(path));
+  return listed;
+}
 
 async function findResource(
-  { read, discovery }: Api,
+  api: Api,
   apiVersions: readonly string[],
   matches: (resource: Resource) => boolean,
 ): Promise<Resource> {
   for (const apiVersion of apiVersions) {
-    const path = apiPath(apiVersion);
-    const listed = discovery.get(path) ?? read(path).then(bodyOf);
-    discovery.set(path, listed);
-    // The deployment may yet create this API.
-    listed.catch(() => discovery.delete(path));
-    const { resources = [] } = (await listed) as { readonly resources?: readonly Resource[] };
+    const { resources = [] } = (await discover(api, apiPath(apiVersion))) as {
+      readonly resources?: readonly Resource[];
+    };
     const found = resources.find((resource) => !resource.name.includes("/") && matches(resource));
     if (found !== undefined) return { ...found, apiVersion };
   }

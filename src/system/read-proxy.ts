@@ -46,7 +46,7 @@ export function sharedProxy(keyOf: () => string): ReadProxy | undefined {
 export class ReadProxy {
   /** Whether it serves single reads too, until it is stopped. */
   isKept = false;
-  /** The API server's lists of resources, by their path. */
+  /** The API server's lists of versions and of resources, by their path. */
   readonly discovery = new Map<string, Promise<unknown>>();
   #reads = 0;
   #running: RunningProxy | undefined;

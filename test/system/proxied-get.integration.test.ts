@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
-import { getMany, getOne } from "../../src/engine/kubernetes/read-objects.ts";
+import { getItems, getMany, getOne } from "../../src/engine/kubernetes/read-objects.ts";
 import { toolPath } from "../../src/local/tools.ts";
 import { shareReads } from "../../src/system/read-proxy.ts";
 import { fakeProgram } from "../support/fake-program.ts";
@@ -14,6 +14,7 @@ import { hangMillis } from "../support/hang-timeout.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
 
 const type = { kind: "ConfigMap", apiVersion: "v1" };
+const policies = { kind: "NetworkPolicy", apiVersion: "networking.k8s.io/v1" };
 const item = (name: string) => ({
   metadata: { name, namespace: "apps", managedFields: [{ manager: "quorum" }] },
   data: { b: "1", a: "2" },
@@ -39,10 +40,29 @@ function respond({ pathname, searchParams }: URL): [number, object] {
   const selector = searchParams.get("labelSelector") ?? "";
   const hasMore = selector === "many" && !searchParams.has("continue");
   const page = { metadata: hasMore ? { continue: "next" } : {}, items: [item(selector)] };
+  const version = { groupVersion: policies.apiVersion, version: "v1" };
+  const group = { name: "networking.k8s.io", versions: [version], preferredVersion: version };
   const found = {
     "/api": { versions: ["v1"] },
-    "/apis": { groups: [] },
+    "/apis": { groups: [group] },
+    "/apis/apps/v1": { resources: [] },
+    "/apis/batch/v1": { resources: [] },
+    "/apis/networking.k8s.io": group,
+    "/apis/networking.k8s.io/v1": {
+      groupVersion: policies.apiVersion,
+      resources: [
+        {
+          name: "networkpolicies",
+          singularName: "networkpolicy",
+          kind: policies.kind,
+          namespaced: true,
+          verbs: ["get"],
+        },
+      ],
+    },
+    "/apis/networking.k8s.io/v1/networkpolicies": { ...policies, kind: "NetworkPolicyList", ...page },
     "/api/v1": { groupVersion: "v1", resources },
+    "/api/v1/configmaps": { ...type, kind: "ConfigMapList", ...page },
     "/api/v1/namespaces/apps": { ...type, kind: "Namespace" },
     "/api/v1/namespaces/apps/configmaps": { ...type, kind: "ConfigMapList", ...page },
     "/api/v1/namespaces/apps/configmaps/web": { ...type, ...item("web") },
@@ -81,12 +101,16 @@ const proxied: readonly Read[] = [
   (kubectl) => getOne(kubectl, "configmap", "apps", "web"),
   (kubectl) => getOne(kubectl, "configmap", "apps", "gone"),
   (kubectl) => getMany(kubectl, "configmaps", "apps", "app in (a,b)"),
+  (kubectl) => getMany(kubectl, "configmaps", "apps", "many"),
+  (kubectl) => getItems(kubectl, ["networkpolicies", "-A", "-l", "plain"]),
+  (kubectl) => getItems(kubectl, ["networkpolicies.networking.k8s.io", "-A", "-l", "grouped"]),
+  (kubectl) => kubectl.listByLabel([type, policies], "versioned"),
   (kubectl) => kubectl.call(["get", "--raw", "/gone"]),
   (kubectl) => kubectl.call(["get", "--raw", "/denied"]),
 ];
 const leftToKubectl: readonly Read[] = [
   (kubectl) => kubectl.get(named("web", "denied")),
-  (kubectl) => getMany(kubectl, "configmaps", "apps", "many"),
+  (kubectl) => getItems(kubectl, ["certificates.cert-manager.io", "-A"]),
 ];
 
 test("shared reads have kubectl's own results and errors, from one proxy that ends with them", async () => {
