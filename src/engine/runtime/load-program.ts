@@ -1,4 +1,3 @@
-import { randomUUID } from "node:crypto";
 import Module, { createRequire } from "node:module";
 import { basename, dirname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -50,10 +49,7 @@ async function evaluateFile(file: string): Promise<unknown> {
   const directory = "main" in project ? dirname(file) : (root ?? dirname(file));
   try {
     if (!hasTsNode || !file.endsWith(".ts") || !registerTypeScript(file, resolve(directory, name)))
-      return exportOf(
-        (await import(`${pathToFileURL(file).href}?run=${randomUUID()}`)) as Record<string, unknown>,
-        file,
-      );
+      return exportOf((await import(`${pathToFileURL(file).href}?run=${nextRun()}`)) as Record<string, unknown>, file);
     const exported: unknown = createRequire(file)(file);
     return Object.keys(mapOf(exported)).join() === "default" ? mapOf(exported)["default"] : exported;
   } catch (error) {
@@ -62,6 +58,18 @@ async function evaluateFile(file: string): Promise<unknown> {
     const isOfLoader = "code" in error ? loadCodes.includes(String(error.code)) : error instanceof SyntaxError;
     throw isOfLoader ? new LoadError(error.message, { cause: error }) : error;
   }
+}
+
+const runCount = Symbol.for("quorum.programRuns");
+
+/**
+ * A name that no earlier run of this process has had, even with another copy of this module. Each command uses the same names, as Node's
+ * compile cache finds a module by its URL.
+ */
+function nextRun(): string {
+  const counts = globalThis as { [runCount]?: number };
+  counts[runCount] = (counts[runCount] ?? 0) + 1;
+  return `quorum-${counts[runCount]}`;
 }
 
 let hasThread = false;
