@@ -1,5 +1,5 @@
 import { secondsBetween, subjectOf } from "../../engine/diagnosis/cause.ts";
-import { diagnose, type Diagnosis } from "../../engine/diagnosis/diagnose.ts";
+import { diagnose, type Diagnosis, suspectPods } from "../../engine/diagnosis/diagnose.ts";
 import { Evidence } from "../../engine/diagnosis/evidence.ts";
 import { unkeptDatabases } from "../../engine/diagnosis/sqlite.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
@@ -55,10 +55,21 @@ const batchSize = 12;
 /** Up to this number of members, all are searched for SQLite databases, with a process in one pod of each. */
 const searchedMembers = 20;
 
-export async function readStatus(
-  members: readonly OutlinedMember[],
-  settings: StatusSettings,
-): Promise<{ workloads: WorkloadStatus[]; nodeWarnings: string[]; ownNodes: readonly KubeObject[] }> {
+/** What the cluster's objects say, with the diagnosis of the pods that fail. No process has been started for any other pod. */
+export interface AppStatus {
+  readonly workloads: readonly WorkloadStatus[];
+  readonly ownNodes: readonly KubeObject[];
+  /** Looks into the pods that seem healthy. Returns the same rows in the same order, with the states and warnings that it has found. */
+  readonly checkPods: () => Promise<{ workloads: WorkloadStatus[]; nodeWarnings: string[] }>;
+}
+
+/** A row, and the check of its pods that completes it. */
+interface UncheckedRow {
+  readonly row: WorkloadStatus;
+  readonly check?: () => Promise<WorkloadStatus>;
+}
+
+export async function readStatus(members: readonly OutlinedMember[], settings: StatusSettings): Promise<AppStatus> {
   const { kubectl, outline, isNamed, checksAll, nodeSeconds } = settings;
   const evidence = new Evidence(kubectl, new Map(), nodeSeconds);
   const services = new Map(
@@ -66,13 +77,14 @@ export async function readStatus(
       .toReversed()
       .flatMap(({ kind, name, namespace }) => (kind === "service" ? [[name, namespace] as const] : [])),
   );
-  const [live, clusters, routes] = await Promise.all([
+  const [live, clusters, routes, ownNodes = []] = await Promise.all([
     readMembers(kubectl, members, allKinds, ["--show-managed-fields"]),
     readPostgresClusters(kubectl, members),
     readRoutes(
       kubectl,
       members.flatMap(({ route }) => route ?? []),
     ),
+    outline.hasOwnHosts ? evidence.list("nodes") : undefined,
   ]);
   const down = await readDownNodes(
     live.flatMap(({ pods }) => pods),
@@ -82,50 +94,66 @@ export async function readStatus(
   evidence.skipNodes(down.keys());
   const isExpected = ({ name, isOptional }: OutlinedMember): boolean =>
     isOptional !== true || (isNamed && members.filter((member) => member.name === name).length === 1);
-  const rowsOf = async (member: LiveMember & OutlinedMember): Promise<WorkloadStatus[]> => {
+  const rowsOf = async (member: LiveMember & OutlinedMember): Promise<UncheckedRow[]> => {
     const { name, kind, pods } = member;
     const shown = [...shownWorkloads(member), ...clusters.filter((cluster) => belongsTo(member, cluster))];
-    if (shown.length === 0) return isExpected(member) || member.workloads.length > 0 ? absent(member) : [];
-    const rows = shown.map(async (workload, index) => {
-      const checks = !isPostgresCluster(workload) && (checksAll || member.hasUnknownAddress);
+    if (shown.length === 0)
+      return isExpected(member) || member.workloads.length > 0 ? absent(member).map((row) => ({ row })) : [];
+    const rows = shown.map(async (workload, index): Promise<UncheckedRow> => {
       const subject = subjectOf(workload, services);
-      const pod =
-        servingKinds.has(workload.kind) && (checks || members.length <= searchedMembers)
-          ? runningPodOf(workload, pods)
-          : undefined;
-      const [diagnosis, databases] = await Promise.all([
-        diagnose(workload, { evidence, pods, services, checksConnections: checks }),
-        pod === undefined ? [] : unkeptDatabases(subject, pod, evidence),
-      ]);
-      const route = index === 0 ? routes.find((each) => each.name === member.route?.name) : undefined;
-      const warnings = [...databases, ...(route?.faults ?? [])];
       const title = kind === "entry" ? `${name}/${workload.metadata.name}` : subject.name;
-      const row = rowOf(workload, pods, diagnosis, await restoreLines(kubectl, workload));
-      const stranded = ["ready", "paused", "done"].includes(row.state)
-        ? []
-        : strandedLines(
-            title,
-            pods.filter((each) => selects(workload, each)),
-            down,
-          );
-      return {
-        name: title,
-        kind,
-        ...row,
-        ...(stranded.length > 0 && { state: "node down", problems: [...stranded, ...row.problems] }),
-        ...(warnings.length > 0 && { warnings }),
-        ...kubectlFieldsOf(member.workloads.find((each) => each.kind === "CronJob" && kind === "job") ?? workload),
+      const route = index === 0 ? routes.find((each) => each.name === member.route?.name) : undefined;
+      const [known, unfinished] = await Promise.all([
+        diagnose(workload, { evidence, pods, services }),
+        restoreLines(kubectl, workload),
+      ]);
+      const rowWith = (diagnosis: Diagnosis | undefined, databases: readonly string[]): WorkloadStatus => {
+        const warnings = [...databases, ...(route?.faults ?? [])];
+        const row = rowOf(workload, pods, diagnosis, unfinished);
+        const stranded = ["ready", "paused", "done"].includes(row.state)
+          ? []
+          : strandedLines(
+              title,
+              pods.filter((each) => selects(workload, each)),
+              down,
+            );
+        return {
+          name: title,
+          kind,
+          ...row,
+          ...(stranded.length > 0 && { state: "node down", problems: [...stranded, ...row.problems] }),
+          ...(warnings.length > 0 && { warnings }),
+          ...kubectlFieldsOf(member.workloads.find((each) => each.kind === "CronJob" && kind === "job") ?? workload),
+        };
       };
+      const check = async (): Promise<WorkloadStatus> => {
+        const checks = !isPostgresCluster(workload) && (checksAll || member.hasUnknownAddress);
+        const pod =
+          servingKinds.has(workload.kind) && (checks || members.length <= searchedMembers)
+            ? runningPodOf(workload, pods)
+            : undefined;
+        const [diagnosis, databases] = await Promise.all([
+          checks && suspectPods(workload, subject, pods).length === 0
+            ? diagnose(workload, { evidence, pods, services, checksConnections: true })
+            : known,
+          pod === undefined ? [] : unkeptDatabases(subject, pod, evidence),
+        ]);
+        return rowWith(diagnosis, databases);
+      };
+      return { row: rowWith(known, []), check };
     });
     return Promise.all(rows);
   };
-  const workloads = (await mapLimited(live, batchSize, rowsOf)).flat();
-  const silent = evidence.silentNodes.map((node) => [node, "does not answer, so its pods may be down"] as const);
-  const nodeWarnings = [...down, ...silent].map(
-    ([node, state]) => `node ${node} ${state}; check that host and its kubelet`,
-  );
-  const ownNodes = outline.hasOwnHosts ? await evidence.list("nodes") : undefined;
-  return { workloads, nodeWarnings, ownNodes: ownNodes ?? [] };
+  const unchecked = (await mapLimited(live, batchSize, rowsOf)).flat();
+  const checkPods: AppStatus["checkPods"] = async () => {
+    const workloads = await mapLimited(unchecked, batchSize, async ({ row, check }) => check?.() ?? row);
+    const silent = evidence.silentNodes.map((node) => [node, "does not answer, so its pods may be down"] as const);
+    const nodeWarnings = [...down, ...silent].map(
+      ([node, state]) => `node ${node} ${state}; check that host and its kubelet`,
+    );
+    return { workloads, nodeWarnings };
+  };
+  return { workloads: unchecked.map(({ row }) => row), ownNodes, checkPods };
 }
 
 /** An existing cluster can have thousands of nodes, so there only those of the pods that are not ready count. */

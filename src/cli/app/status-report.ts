@@ -27,21 +27,57 @@ export interface StatusReport {
   readonly current?: CurrentUsage;
 }
 
+/** The part of a report that is known before the slow checks. */
+export type StatusTable = Pick<StatusReport, "stack" | "due" | "release" | "serving" | "workloads">;
+
+const terminalColumns = (): number => (process.stdout.isTTY ? process.stdout.columns : Infinity);
+
+const dueLines = (due: readonly string[], columns: number): string[] =>
+  due.flatMap((line) => wrap(`due: ${line}`, columns));
+
 /** @param columns lines are wrapped to this width. @default that of the terminal; none in a pipe */
-export function statusLines(
-  { stack, due = [], release, serving, workloads, warnings, watched = [], metrics, current }: StatusReport,
-  columns: number = process.stdout.isTTY ? process.stdout.columns : Infinity,
+export function statusLines(report: StatusReport, columns: number = terminalColumns()): string[] {
+  return [...tableLines(report, columns), ...linesAfter(report, report, columns)];
+}
+
+/** The table, below what is due and the releases. */
+export function tableLines(
+  { stack, due = [], release, serving, workloads }: StatusTable,
+  columns: number = terminalColumns(),
 ): string[] {
   // These come first, as a full disk is the cause of every problem below.
-  const dueLines = due.length === 0 ? [] : [...due.flatMap((line) => wrap(`due: ${line}`, columns)), ""];
-  if (workloads.length === 0) return [...dueLines, `stack ${stack} has no services or jobs`];
+  const first = due.length === 0 ? [] : [...dueLines(due, columns), ""];
+  if (workloads.length === 0) return [...first, `stack ${stack} has no services or jobs`];
   const table = planTable(["name", "ready", "restarts", "age", "state"], workloads.map(cellsOf), "text").split("\n");
-  const rows = table.map((row, index) => ((workloads[index - 1]?.problems.length ?? 0) > 0 ? paint("red", row) : row));
+  return [
+    ...first,
+    ...(release === undefined ? [] : releaseLines(release, serving).flatMap((line) => wrap(line, columns))),
+    ...table.map((row, index) => ((workloads[index - 1]?.problems.length ?? 0) > 0 ? paint("red", row) : row)),
+  ];
+}
+
+/** What a report adds to the table that has been printed, beginning with the states in it that have turned out to be wrong. */
+export function linesAfter(table: StatusTable, report: StatusReport, columns: number = terminalColumns()): string[] {
+  const corrections = report.workloads.flatMap(({ name, state }, index) => {
+    const printed = table.workloads[index]?.state ?? state;
+    return printed === state ? [] : wrap(`correction: the state of ${name} is "${state}", not "${printed}"`, columns);
+  });
+  const due = (report.due ?? []).filter((line) => table.due?.includes(line) !== true);
+  const details = report.workloads.length === 0 ? [] : detailsOf(report);
+  return [
+    corrections.map((line) => paint("red", line)),
+    dueLines(due, columns),
+    ...details.map((lines) => lines.flatMap((line) => wrap(line, columns))),
+  ].flatMap((lines) => (lines.length === 0 ? [] : ["", ...lines]));
+}
+
+/** The paragraphs of problems, warnings and measurements, some of which are empty. */
+function detailsOf({ workloads, warnings, watched = [], metrics, current }: StatusReport): (readonly string[])[] {
   const problems = workloads.map(({ problems }) => problems);
   // The diagnosis of a blocked connection ends with the same fix.
   const isNamed = (warning: string) =>
     problems.flat().some((line) => line.endsWith(warning.replace(/.*; /, "").replace("quorum:", "")));
-  const paragraphs = [
+  return [
     ...problems,
     workloads.flatMap(({ name, kubectlFields }) =>
       kubectlFields === undefined ? [] : `${name} has ${list(kubectlFields)} from kubectl, not from the stack file`,
@@ -55,12 +91,6 @@ export function statusLines(
       ...(metrics === undefined ? [] : metricLines(metrics, current !== undefined)),
       ...(current === undefined ? [] : [currentLine(current)]),
     ],
-  ];
-  return [
-    ...dueLines,
-    ...(release === undefined ? [] : releaseLines(release, serving).flatMap((line) => wrap(line, columns))),
-    ...rows,
-    ...paragraphs.flatMap((lines) => (lines.length === 0 ? [] : ["", ...lines.flatMap((line) => wrap(line, columns))])),
   ];
 }
 

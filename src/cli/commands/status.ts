@@ -1,10 +1,10 @@
 import { type Kubectl, NoResponseError } from "../../engine/kubernetes/kubectl.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { interrupt, pause } from "../../system/process.ts";
-import { readStatus } from "../app/app-status.ts";
+import { type AppStatus, readStatus } from "../app/app-status.ts";
 import { readCurrentUsage } from "../app/current-usage.ts";
 import { selectMembers } from "../../operations/pods/live-app.ts";
-import { type StatusReport, statusLines } from "../app/status-report.ts";
+import { linesAfter, type StatusReport, statusLines, type StatusTable, tableLines } from "../app/status-report.ts";
 import { type Options, readWords } from "../options/options.ts";
 import { printLine } from "../../system/output.ts";
 import { readLatestRelease, servingOf, summaryOf } from "../../operations/releases/latest-release.ts";
@@ -24,6 +24,14 @@ const requestSeconds = 10;
 /** With --watch, alerts are read this often, as each reading takes a process. */
 const alertMilliseconds = 30_000;
 
+type Releases = Pick<StatusReport, "release" | "serving">;
+
+interface Reading {
+  readonly table: StatusTable;
+  /** Runs the slow checks. They start processes, which would take the CPUs from the reads of the table. */
+  readonly complete: () => Promise<StatusReport>;
+}
+
 /** `npx quorum status`: what runs, and what is wrong with it. Exits with code 1 if it finds a problem. */
 export async function status(argv: string[]): Promise<number> {
   const { words, options } = readWords("status", argv);
@@ -37,7 +45,7 @@ export async function status(argv: string[]): Promise<number> {
   const isNamed = words.length > 0;
   const checksAll = isNamed || options.watch === true || services.length <= fewServices;
   const [only] = words.length === 1 && members[0]?.kind === "service" ? members : [];
-  const readReleases = async (): Promise<Pick<StatusReport, "release" | "serving">> => {
+  const readReleases = async (): Promise<Releases> => {
     const release = options.watch === true ? await readLatestRelease(kubectl, id) : latest;
     if (release === undefined) return {};
     const hasBuilds = release.result === "deployed" && Object.keys(release.images).length > 0;
@@ -54,18 +62,28 @@ export async function status(argv: string[]): Promise<number> {
       };
     return alerts.lines;
   };
-  const read = async (): Promise<StatusReport> => {
-    const [alertLines, releases, { workloads, nodeWarnings, ownNodes }, metrics, watched, current] = await Promise.all([
-      readAlerts(),
+  const read = async (): Promise<Reading> => {
+    const [releases, app] = await Promise.all([
       readReleases(),
       readStatus(members, { kubectl, outline, isNamed, checksAll, nodeSeconds: requestSeconds }),
+    ]);
+    const due = dueOnNodes(app.ownNodes, options.stack);
+    return {
+      table: { stack: options.stack, due, ...releases, workloads: app.workloads },
+      complete: () => complete(app, due, releases),
+    };
+  };
+  const complete = async (app: AppStatus, nodeLines: readonly string[], releases: Releases): Promise<StatusReport> => {
+    const [alertLines, { workloads, nodeWarnings }, metrics, watched, current] = await Promise.all([
+      readAlerts(),
+      app.checkPods(),
       only && prometheus && metricsOf(kubectl, prometheus, only),
       only &&
         (only.requests ?? only.database) &&
         import("../app/watched-status.ts").then(({ readWatched }) => readWatched(kubectl, prometheus, only)),
       only && outline.isShared ? readCurrentUsage(kubectl, only) : undefined,
     ]);
-    const due = [...dueOnNodes(ownNodes, options.stack), ...alertLines];
+    const due = [...nodeLines, ...alertLines];
     return {
       stack: options.stack,
       ...(due.length > 0 && { due }),
@@ -77,10 +95,26 @@ export async function status(argv: string[]): Promise<number> {
       ...(watched?.length && { watched }),
     };
   };
-  if (options.watch === true) return watch(read, options);
-  const report = await read();
-  printLine(options.json ? JSON.stringify(report, null, 2) : statusLines(report).join("\n"));
+  const readWhole = async (): Promise<StatusReport> => (await read()).complete();
+  if (options.watch === true) return watch(readWhole, options);
+  const report = options.json ? await readWhole() : await printInSteps(await read());
+  if (options.json) printLine(JSON.stringify(report, null, 2));
   return report.workloads.some(({ problems }) => problems.length > 0) ? 1 : 0;
+}
+
+/** Prints the table, and then what the slow checks find. Meanwhile a terminal says that the table is not the last word. */
+async function printInSteps({ table, complete }: Reading): Promise<StatusReport> {
+  const { stdout } = process;
+  printLine(tableLines(table).join("\n"));
+  if (stdout.isTTY) stdout.write("still checking…");
+  const report = await complete().finally(() => {
+    if (!stdout.isTTY) return;
+    stdout.cursorTo(0);
+    stdout.clearLine(0);
+  });
+  const lines = linesAfter(table, report);
+  if (lines.length > 0) printLine(lines.join("\n"));
+  return report;
 }
 
 /** A full disk or a new address stops etcd, so the cluster cannot report either. */

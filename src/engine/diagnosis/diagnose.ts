@@ -58,12 +58,10 @@ export async function diagnose(workload: KubeObject, settings: DiagnosisSettings
   if (hasSucceeded(workload)) return undefined;
   const { evidence, services = new Map(), since = Infinity, checksConnections = false } = settings;
   const subject = settings.subject ?? subjectOf(workload, services);
-  const own = podsOf(workload, settings.pods).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  const own = ownPods(workload, settings.pods);
   const isReady = readinessOf(workload).ready;
   const live = own.filter((pod) => !hasEnded(pod));
-  // The exit code of a job's pod that was stopped says nothing.
-  const exited = workload.kind === "Job" && subject.key !== undefined ? own.filter((pod) => !wasStopped(pod)) : own;
-  const suspects = exited.filter((pod) => isSuspect(pod, isReady)).slice(0, podsToExamine);
+  const suspects = suspectPods(workload, subject, own).slice(0, podsToExamine);
   const examined = checksConnections && suspects.length === 0 ? live.slice(0, podsToExamine) : suspects;
   const found = await Promise.all(examined.map((pod) => causesOf(subject, pod, evidence)));
   const { replicas = 1 } = specOf(workload);
@@ -84,6 +82,18 @@ export function diagnosisOf(workload: KubeObject, name: string, causes: readonly
 
 export function linesOf(name: string, { text, quoted = [], hints = [] }: Cause): string[] {
   return [`${name} ${text}`, ...quoted.map((line) => `  | ${line}`), ...hints.map((hint) => `  ${hint}`)];
+}
+
+const ownPods = (workload: KubeObject, pods: readonly KubeObject[]): KubeObject[] =>
+  podsOf(workload, pods).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+
+/** The pods of a workload whose status shows a fault. If it has any, `diagnose` examines only those, even with `checksConnections`. */
+export function suspectPods(workload: KubeObject, subject: Subject, pods: readonly KubeObject[]): KubeObject[] {
+  const own = ownPods(workload, pods);
+  const isReady = readinessOf(workload).ready;
+  // The exit code of a job's pod that was stopped says nothing.
+  const exited = workload.kind === "Job" && subject.key !== undefined ? own.filter((pod) => !wasStopped(pod)) : own;
+  return exited.filter((pod) => isSuspect(pod, isReady));
 }
 
 function containersOf(pod: KubeObject): ContainerStatus[] {

@@ -55,7 +55,8 @@ esac`,
   );
   const outline = { members: [web], hasOwnHosts: true } as unknown as Outline;
   const settings = { kubectl: client(), outline, isNamed: false, checksAll: true, nodeSeconds: 1 };
-  return { ...(await readStatus([web], settings)), hasAsked: existsSync(asked) };
+  const { checkPods } = await readStatus([web], settings);
+  return { ...(await checkPods()), hasAsked: existsSync(asked) };
 }
 
 test("right after a host has failed, status stops waiting for it, and names it", async () => {

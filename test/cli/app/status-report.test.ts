@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
 import { expect, test } from "vitest";
-import { type StatusReport, statusLines } from "../../../src/cli/app/status-report.ts";
+import { linesAfter, type StatusReport, statusLines } from "../../../src/cli/app/status-report.ts";
 
 const fix = "add store to services.web.calls";
 const problems = [
@@ -24,4 +24,12 @@ test("fits a terminal, and keeps the bar before a wrapped line of a log", () => 
 
 test("has whole lines in a pipe, and no warning that repeats a problem", () => {
   expect(linesAt(Infinity).slice(-5)).toEqual(["  web   0/1    2         2 h  crashing", "", ...problems]);
+});
+
+test("says what is due only once: above a whole report, or after a table that lacked it", () => {
+  const [disk, alert] = ["a disk is full", "an alert fires"];
+  const whole = { ...report, due: [disk, alert] };
+  const isDue = (line: string): boolean => line.startsWith("due: ");
+  expect(statusLines(whole, Infinity).findLastIndex(isDue)).toBe(1);
+  expect(linesAfter({ ...report, due: [disk] }, whole, Infinity).filter(isDue)).toEqual([`due: ${alert}`]);
 });
