@@ -173,10 +173,10 @@ async function findResource(
   apiVersions: readonly string[],
   matches: (resource: Resource) => boolean,
 ): Promise<Resource> {
-  for (const apiVersion of apiVersions) {
-    const { resources = [] } = (await discover(api, apiPath(apiVersion))) as {
-      readonly resources?: readonly Resource[];
-    };
+  // All lists are requested at once, as each would otherwise add a round trip.
+  const lists = apiVersions.map((apiVersion) => ({ apiVersion, listed: discover(api, apiPath(apiVersion)) }));
+  for (const { apiVersion, listed } of lists) {
+    const { resources = [] } = (await listed) as { readonly resources?: readonly Resource[] };
     const found = resources.find((resource) => !resource.name.includes("/") && matches(resource));
     if (found !== undefined) return { ...found, apiVersion };
   }
