@@ -122,9 +122,11 @@ function startProxy(kubectl: readonly string[]): RunningProxy {
 }
 
 function request(agent: Agent, socketPath: string, path: string, timeoutSeconds: number): Promise<ApiResponse> {
+  // For the default, `localhost`, Node compiles its pattern of IPv6 addresses, which takes longer than a request.
+  const host = "127.0.0.1";
   return new Promise((resolve, reject) => {
     http()
-      .get({ socketPath, path, agent, signal: AbortSignal.timeout(timeoutSeconds * 1000) }, (response) => {
+      .get({ socketPath, host, path, agent, signal: AbortSignal.timeout(timeoutSeconds * 1000) }, (response) => {
         text(response).then((body) => resolve({ status: response.statusCode, body }), reject);
       })
       .on("error", reject);

@@ -50,8 +50,9 @@ const removableOf = (fields: Fields): Fields => select(select(fields, content, t
 function without(live: KubeObject, desired: KubeObject | undefined, isChosen = isKubectl): KubeObject {
   const managers = exemptKinds.has(live.kind) ? [] : managersOf(live);
   const theirs = removableOf(fieldsOf(managers.filter(isChosen)));
+  if (Object.keys(theirs).length === 0) return live;
   const others = mergeFields(kept, fieldsOf(managers.filter((entry) => !isChosen(entry))));
-  return Object.keys(theirs).length === 0 ? live : (withoutFields(live, desired, theirs, others) as KubeObject);
+  return withoutFields(live, desired, theirs, others) as KubeObject;
 }
 
 const differingPaths = (live: KubeObject, other: KubeObject): string[] =>

@@ -1,5 +1,4 @@
 import type { IncomingMessage } from "node:http";
-import { request as secureRequest } from "node:https";
 import { text as textOf } from "node:stream/consumers";
 import type { Config } from "../../config/parse.ts";
 import { authoritySecret, serverName, serves, type TlsServer } from "../../plan/catalog/index.ts";
@@ -51,9 +50,9 @@ export async function connectToPart(
       ...post,
     };
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      // An import of this module also loads Node's WebSocket client.
+      // An import of these modules would make every command load TLS and Node's WebSocket client.
       const sent = secure
-        ? secureRequest({ ...options, ...secure })
+        ? process.getBuiltinModule("node:https").request({ ...options, ...secure })
         : process.getBuiltinModule("node:http").request(options);
       sent.once("timeout", () => sent.destroy(new Error(`no answer within ${responseMilliseconds / 1000} s`)));
       sent.once("error", reject);
