@@ -1,5 +1,6 @@
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { parseDocument } from "yaml";
 import { ownerLabel } from "../../components/platform/stack-labels.ts";
 import { projectDefaults } from "../../src/config/project-defaults.ts";
 import { inventoryIdentity, readInventory } from "../../src/engine/inventory/inventory.ts";
@@ -14,19 +15,32 @@ import { smallApp, UserRepository, usersPath } from "../../test/support/user-rep
 import { root } from "./bench-paths.ts";
 import { type BenchOptions, type MeasuredCommand, measureInTurn, runCommand } from "./measure.ts";
 import { installed, judged } from "./package.ts";
+import { statusTable } from "./status.ts";
 import type { Row } from "./table.ts";
 
 const app = "everyday";
 const port = 9631;
 /** The highest multiples of kubectl's time on the checkout's Node. */
-const aims = { read: 4, up: 1.5 };
+const aims = { table: 3, read: 4, up: 1.5 };
+const manyServices = 10;
+
+/** A command of quorum that is compared with kubectl. */
+interface Measurement extends Pick<MeasuredCommand, "until"> {
+  readonly title: string;
+  readonly command: string;
+  /** @default none */
+  readonly aim?: number;
+}
 
 interface EverydayOptions extends BenchOptions {
   /** The commit whose package is measured. @default the checkout, with its changes */
   readonly base: string | undefined;
 }
 
-/** Measures the installed package on the stack that `init` writes for a small app, with the machine's Node and with the checkout's. */
+/**
+ * Measures the installed package on the stack that `init` writes for a small app, with the machine's Node and with the checkout's.
+ * `status` is then measured again with more services.
+ */
 export async function benchEveryday({ rounds = 3, base, log }: EverydayOptions): Promise<Row[]> {
   const cluster = await localCluster();
   if (cluster?.kubeconfig === undefined) throw new Error("the local cluster does not run; npm start brings it up");
@@ -62,13 +76,24 @@ export async function benchEveryday({ rounds = 3, base, log }: EverydayOptions):
     const isSettled = async (): Promise<boolean> =>
       (await runCommand(installed(user.directory, "up"))).stdout.includes("nothing to change");
     if (!(await isSettled()) && !(await isSettled())) throw new Error("the third up still had changes");
-    const reads = ["status", "logs", "history"];
-    for (const command of [get, ...reads.map((name) => installed(user.directory, name))]) await runCommand(command);
+    const getPeer = ["kubectl get deploy,pods", get] as const;
+    const table = { command: "status", until: statusTable, aim: aims.table };
+    const reads = ["status", "logs", "history"].map((command) => ({ title: command, command, aim: aims.read }));
+    for (const each of [get, ...reads.map(({ command }) => installed(user.directory, command))]) await runCommand(each);
     log("status, logs and history");
-    const rows = await compare(user, reads, ["kubectl get deploy,pods", get], aims.read, rounds);
+    const rows = await compare(user, [{ ...table, title: "status until its table" }, ...reads], getPeer, rounds);
     log("up without changes");
-    const peer = `kubectl apply of ${objects.length} objects, a dry run`;
-    return [...rows, ...(await compare(user, ["up"], [peer, apply], aims.up, rounds))];
+    const applyPeer = [`kubectl apply of ${objects.length} objects, a dry run`, apply] as const;
+    rows.push(...(await compare(user, [{ title: "up", command: "up", aim: aims.up }], applyPeer, rounds)));
+
+    const title = `status of ${manyServices} services`;
+    log(title);
+    await addServices(user, manyServices - 1);
+    const ofMany = [
+      { ...table, title: `${title} until its table` },
+      { title, command: "status" },
+    ];
+    return [...rows, ...(await compare(user, ofMany, getPeer, rounds))];
   } finally {
     if (owner !== undefined) {
       log("deleting the stack");
@@ -102,6 +127,18 @@ async function install(user: UserRepository, commit: string | undefined): Promis
   await user.shell(`npm install -D ${shellQuote(join(work, archive))}`);
 }
 
+/** Deploys more services with the app's image. They request little, so that a small host has room for them. */
+async function addServices(user: UserRepository, count: number): Promise<void> {
+  const file = "Pulumi.dev.yaml";
+  const stack = parseDocument(user.read(file));
+  for (let number = 1; number <= count; number++) {
+    const service = { image: app, port, user: 1000, replicas: 1, resources: { requests: { cpu: "5m" } } };
+    stack.setIn(["config", "quorum:services", `${app}-${number}`], service);
+  }
+  user.write({ [file]: stack.toString() });
+  await user.shell("git commit --quiet --all --message services && npx --no quorum up");
+}
+
 /** The objects of the stack's inventory, without their state. */
 async function readObjects(kubectl: Kubectl, owner: string): Promise<KubeObject[]> {
   const stored = await kubectl.get(["dev", `dev--${owner}`].map((name) => inventoryIdentity(name)));
@@ -123,9 +160,8 @@ async function readObjects(kubectl: Kubectl, owner: string): Promise<KubeObject[
 
 async function compare(
   user: UserRepository,
-  names: readonly string[],
+  measurements: readonly Measurement[],
   peer: readonly [string, MeasuredCommand],
-  aim: number,
   rounds: number,
 ): Promise<Row[]> {
   const [version = "", file = ""] = (await user.shell("node --version && node --print process.execPath")).split("\n");
@@ -133,20 +169,19 @@ async function compare(
     [version, file],
     [process.version, process.execPath],
   ]);
-  const commands = names.flatMap((name) =>
-    [...nodes].map(([each, node]): [string, MeasuredCommand] => [
-      `${name}, Node ${each}`,
-      { ...installed(user.directory, name), file: node, env: { PATH: usersPath() } },
-    ]),
+  const runs = measurements.flatMap(({ title, command, until, aim }) =>
+    [...nodes].map(([each, node]) => ({
+      name: `${title}, Node ${each}`,
+      command: { ...installed(user.directory, command), file: node, env: { PATH: usersPath() }, until },
+      aim: each === process.version ? aim : undefined,
+    })),
   );
-  const results = await measureInTurn(new Map([peer, ...commands]), rounds);
+  const commands = new Map([peer, ...runs.map(({ name, command }) => [name, command] as const)]);
+  const results = await measureInTurn(commands, rounds);
   return [...results].map(([measurement, taken]): Row => {
     const multiple = taken.seconds / (results.get(peer[0])?.seconds ?? NaN);
     const text = measurement === peer[0] ? "" : `${multiple.toFixed(1)} × kubectl`;
-    return {
-      measurement,
-      ...taken,
-      remark: measurement.endsWith(process.version) ? judged(text, multiple, aim) : text,
-    };
+    const aim = runs.find(({ name }) => name === measurement)?.aim;
+    return { measurement, ...taken, remark: aim === undefined ? text : judged(text, multiple, aim) };
   });
 }

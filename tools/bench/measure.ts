@@ -2,7 +2,7 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Log } from "../../src/system/output.ts";
-import { lastLines, type ProcessResult, runProcess } from "../../src/system/process.ts";
+import { lastLines, type ProcessOptions, type ProcessResult, runProcess } from "../../src/system/process.ts";
 import { benchDir, launcher, root } from "./bench-paths.ts";
 
 export interface BenchOptions {
@@ -22,6 +22,8 @@ export interface MeasuredCommand {
   readonly worker?: string;
   /** Exit codes that count as success. @default only 0 */
   readonly codes?: readonly number[];
+  /** The time ends when the standard output first matches this, and nothing else is measured. @default at the command's end */
+  readonly until?: RegExp | undefined;
 }
 
 export interface Sample {
@@ -58,14 +60,19 @@ export async function timed(work: () => unknown): Promise<number> {
 }
 
 /** Runs a command once. @throws with the last lines of its output if it fails */
-export async function runCommand(command: MeasuredCommand): Promise<ProcessResult> {
-  const result = await runProcess(command.file, command.args, { cwd: command.cwd ?? root, env: command.env ?? {} });
+export async function runCommand(
+  command: MeasuredCommand,
+  listeners: Pick<ProcessOptions, "onStdout"> = {},
+): Promise<ProcessResult> {
+  const options = { cwd: command.cwd ?? root, env: command.env ?? {}, ...listeners };
+  const result = await runProcess(command.file, command.args, options);
   if ((command.codes ?? [0]).includes(result.code)) return result;
   const output = lastLines(result.stderr || result.stdout, 15).join("\n");
   throw new Error(`${[command.file, ...command.args].join(" ")} ended with exit code ${result.code}\n${output}`);
 }
 
 export async function measure(command: MeasuredCommand): Promise<Sample> {
+  if (command.until !== undefined) return measureUntil(command, command.until);
   rmSync(reportsFile, { force: true });
   const options = `${process.env["NODE_OPTIONS"] ?? ""} --import=${preload}`.trim();
   const reporting = command.worker === undefined ? {} : { NODE_OPTIONS: options, QUORUM_BENCH_REPORTS: reportsFile };
@@ -77,6 +84,22 @@ export async function measure(command: MeasuredCommand): Promise<Sample> {
     peakMiB: worker && worker.peakKiB / 1024,
     cpuSeconds: worker?.cpuSeconds,
   };
+}
+
+/** The command still runs to its end, so that it takes no CPU from the next one. @throws if its output never matches */
+async function measureUntil(command: MeasuredCommand, until: RegExp): Promise<Sample> {
+  const startedAt = performance.now();
+  let output = "";
+  let seconds: number | undefined;
+  await runCommand(command, {
+    onStdout: (text) => {
+      output += text;
+      if (until.test(output)) seconds ??= (performance.now() - startedAt) / 1000;
+    },
+  });
+  if (seconds === undefined)
+    throw new Error(`${[command.file, ...command.args].join(" ")} has printed nothing that matches ${String(until)}`);
+  return { seconds, inProcessSeconds: undefined, peakMiB: undefined, cpuSeconds: undefined };
 }
 
 function readReports(): WorkerReport[] {

@@ -10,16 +10,20 @@ import { repeatDuring } from "../../src/system/concurrency.ts";
 import { benchDir } from "./bench-paths.ts";
 import { benchStack, clusterNamespaces, generateServices } from "./generated-services.ts";
 import { refuseWithoutCluster } from "./local-cluster-times.ts";
-import { type BenchOptions, measureInTurn, quorum, runCommand } from "./measure.ts";
+import { type BenchOptions, type MeasuredCommand, measureInTurn, quorum, runCommand } from "./measure.ts";
 import { kubeconfig } from "./monitoring-cluster.ts";
-import { comparedRows, type Row } from "./table.ts";
+import type { Row } from "./table.ts";
 
 const [namespace] = clusterNamespaces;
 const directory = join(benchDir, "status");
+const peer = "kubectl get deploy,pods";
 /** No scheduler takes these pods, so that a hundred of them need no room on the host. */
 const deployment = { replicas: 1, pod: { schedulerName: "nobody" } };
 
-/** `status` of 10 and 100 healthy services on the local cluster, next to `kubectl get deploy,pods`. */
+/** The head of the table of `status`, which is printed together with its rows. */
+export const statusTable = /^ +name +ready +restarts +age +state$/m;
+
+/** `status` of 1, 10 and 100 healthy services on the local cluster, until its table and until its end, next to `kubectl get deploy,pods`. */
 export async function benchStatus({ rounds = 9, log }: BenchOptions): Promise<Row[]> {
   refuseWithoutCluster();
   // An earlier run's cluster record may be of another cluster.
@@ -33,22 +37,26 @@ export async function benchStatus({ rounds = 9, log }: BenchOptions): Promise<Ro
   const stack = ["--stack", "bench", "--config-file", file];
   const rows: Row[] = [];
   try {
-    for (const size of [10, 100]) {
-      log(`${size} services: deploying`);
+    for (const size of [1, 10, 100]) {
+      const services = size === 1 ? "1 service" : `${size} services`;
+      log(`${services}: deploying`);
       // The local cluster only admits pods with images of its own registry.
       const text = benchStack(generateServices(size), cluster, deployment);
       writeFileSync(file, text.replace("registry.example.com", loadStack("dev").images.registry));
       const deploy = () => runCommand(quorum("up", ...stack, "--engine", "direct", "--timeout", "600"));
       await repeatDuring(deploy, () => markReady(kubectl), 2000);
-      const commands = new Map([
+      const commands = new Map<string, MeasuredCommand>([
+        ["quorum, until its table", { ...quorum("status", ...stack), until: statusTable }],
         ["quorum", quorum("status", ...stack)],
-        [
-          "kubectl get deploy,pods",
-          { file: path, args: ["--kubeconfig", kubeconfig, "get", "deploy,pods", "-n", namespace] },
-        ],
+        [peer, { file: path, args: ["--kubeconfig", kubeconfig, "get", "deploy,pods", "-n", namespace] }],
       ]);
       await measureInTurn(commands, 1);
-      rows.push(...comparedRows(`status of ${size} services`, await measureInTurn(commands, rounds), "quorum", {}));
+      const results = await measureInTurn(commands, rounds);
+      for (const [name, taken] of results) {
+        const multiple = taken.seconds / (results.get(peer)?.seconds ?? NaN);
+        const remark = name === peer ? "" : `${multiple.toFixed(1)} × kubectl`;
+        rows.push({ measurement: `status of ${services}: ${name}`, ...taken, remark });
+      }
     }
   } finally {
     await runCommand(quorum("down", ...stack, "--engine", "direct", "--yes"));
