@@ -1,4 +1,5 @@
 import { existingHosts, stopHost } from "../../src/local/hosts.ts";
+import { mapValues } from "../../src/plan/util/index.ts";
 import { succeed } from "../../test/e2e/support/quorum.ts";
 import { Internet } from "../../test/e2e/support/rented/internet.ts";
 import { describeUse, platformUse, podUse } from "../../test/soak/support/pod-use.ts";
@@ -6,6 +7,9 @@ import { fromGuide, SmallShop, smallServer } from "../../test/e2e/support/rented
 import { type BenchOptions, median, timed } from "./measure.ts";
 import { type Row, spread } from "./table.ts";
 import { fromSharing, stagingSecrets } from "../../test/e2e/support/rented/sharing-guide.ts";
+
+/** The worker has the same image, and without a check of its own, each rollout would wait until it has run for 10 s. */
+const healthChecks = { "services/web/probes": "/", "services/worker/probes": { command: ["true"] } };
 
 /** From a bare server to HTTPS, deployments of one changed line, what the platform then requests and uses, and a further stack. */
 export async function benchServer({ rounds = 3, log }: BenchOptions): Promise<Row[]> {
@@ -15,6 +19,26 @@ export async function benchServer({ rounds = 3, log }: BenchOptions): Promise<Ro
     await shop.typed(fromGuide("quorum up"));
     const page = await shop.curl("https://shop.example.com");
     if (page !== text) throw new Error(`the app answers "${page}" instead of "${text}"`);
+  };
+  const deployKeys = async (keys: Readonly<Record<string, unknown>>): Promise<void> => {
+    shop.edit(keys);
+    await shop.release("new settings");
+    await deploy("new settings");
+  };
+  const compareChanges = async (variant: string): Promise<Row[]> => {
+    const [changes, restarts]: [number[], number[]] = [[], []];
+    for (let round = 1; round <= rounds; round++) {
+      const text = `change ${round} of ${rounds}, ${variant}`;
+      log(text);
+      await shop.release(text);
+      changes.push(await timed(() => deploy(text)));
+      restarts.push(await timed(() => restartPods(shop)));
+    }
+    const ratio = (median(restarts) ?? NaN) / (median(changes) ?? NaN);
+    return [
+      spread(`up of one changed line, ${variant}`, changes),
+      { ...spread(`kubectl rollout restart, ${variant}`, restarts), ratio },
+    ];
   };
   try {
     for (const name of stopped) await stopHost(name);
@@ -27,20 +51,19 @@ export async function benchServer({ rounds = 3, log }: BenchOptions): Promise<Ro
     const init = await timed(() => shop.typed(`${fromGuide("quorum init")} --env-file .env`));
     await shop.adaptStack();
     const first = await timed(() => deploy("first"));
-    const [changes, restarts]: [number[], number[]] = [[], []];
-    for (let round = 1; round <= rounds; round++) {
-      log(`change ${round} of ${rounds}`);
-      await shop.release(`change ${round}`);
-      changes.push(await timed(() => deploy(`change ${round}`)));
-      restarts.push(await timed(() => restartPods(shop)));
-    }
+    const unchecked = await compareChanges("without health checks");
+    log("adding health checks");
+    await deployKeys(healthChecks);
+    const checked = await compareChanges("with health checks");
+    // Staging is compared with the first deployment, which had none.
+    await deployKeys(mapValues(healthChecks, () => undefined));
     log("the use of the pods");
     const pods = await podUse(shop, 60);
     return [
       { measurement: "init --host", seconds: init },
       { measurement: "the first up, until HTTPS answers", seconds: first },
-      spread("up of one changed line", changes),
-      { ...spread("kubectl rollout restart", restarts), ratio: (median(restarts) ?? NaN) / (median(changes) ?? NaN) },
+      ...unchecked,
+      ...checked,
       ...[...pods, { name: "the platform", ...platformUse(pods) }].map((pod) => ({
         measurement: pod.name,
         remark: describeUse(pod),
