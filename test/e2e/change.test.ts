@@ -129,9 +129,12 @@ describe("a changed configuration", () => {
       expect(anew?.uid).not.toBe(old?.uid);
     } finally {
       const down = await succeed(["up"]);
-      // Alerts know every workload.
+      // Alerts and the map know every workload.
       const changed = changes(down.stdout).filter((line) => !line.trim().startsWith("-"));
-      expect(changed.map((line) => line.split("  ")[0])).toEqual(["~ v1 ConfigMap monitoring/prometheus-rules"]);
+      expect(changed.map((line) => line.split("  ")[0]).sort()).toEqual([
+        "~ v1 ConfigMap monitoring/dashboards-site",
+        "~ v1 ConfigMap monitoring/prometheus-rules",
+      ]);
     }
     for (const kind of ["deployments", "services", "serviceaccounts", "configmaps"]) {
       expect(
