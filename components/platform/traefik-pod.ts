@@ -11,7 +11,7 @@ import type { NamespaceProxy } from "./namespace-proxy.ts";
 export interface IngressControllerArgs {
   /** Namespace of its pods. */
   readonly namespace: pulumi.Input<string>;
-  /** Image of Traefik 3.7 or later. */
+  /** Image of Traefik 3.7.6 or later: earlier ones send requests to a pod until it has ended. */
   readonly image: pulumi.Input<string>;
   /** Namespaces, by purpose, whose Ingresses and HTTPRoutes it serves, and whose Secrets it can therefore read. */
   readonly served: Readonly<Record<string, pulumi.Input<string>>>;

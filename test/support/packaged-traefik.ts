@@ -4,7 +4,7 @@ import type { TestContext } from "vitest";
 import { fetchFromCondaForge } from "../../src/local/toolchain/index.ts";
 import { cacheDir, ensureDir } from "../../src/system/paths.ts";
 
-export const packagedTraefikVersion = "3.7";
+const packagedTraefikVersion = "3.7";
 const program = join(cacheDir, "tools", `traefik-v${packagedTraefikVersion}`, "traefik");
 
 /** The path of conda-forge's Traefik. @param skip skips the test if that cannot be had; without it, that is an error */

@@ -16,7 +16,7 @@ export const stackDifferences = (): Record<string, unknown> => ({
   "controlPlane/ignorePreflightErrors": ["SystemVerification"],
   // That kernel may have cgroup v1.
   ...(!existsSync("/sys/fs/cgroup/cgroup.controllers") && { "controlPlane/kubelet/failCgroupV1": false }),
-  // CI does not compile Kubernetes, Traefik and Caddy, but takes conda-forge's older ones. etcd and CoreDNS stay the shipped ones.
+  // CI does not compile Kubernetes and Caddy, but takes conda-forge's older ones. etcd and CoreDNS stay the shipped ones.
   ...(runsPackaged() && { "controlPlane/kubernetesVersion": localRelease() }),
   // The local copy or build of an image does not have the digest that a release pins, and a mirror is asked by tag.
   ...(Object.values(imageCatalog()).some(({ digest }) => digest) && { "images/mirror": "registry.example.com" }),
