@@ -127,7 +127,9 @@ async function startLocalCluster(run: Run, options: Options): Promise<Run> {
     unavailable.push(...(await early));
     await overview;
     // Only the compiler takes long enough to be worth another deployment.
-    if (sources.length > 0 && !hasParts(images.partsOf(await images.imagesToBuild(last)))) {
+    const isCompiling = async () =>
+      !(await images.hasImages(last)) && !hasParts(images.partsOf(await images.imagesToBuild(last)));
+    if (sources.length > 0 && (await isCompiling())) {
       writeUnavailable(workspace, options.stack, [...unavailable, ...last]);
       run = await deploy({ isStage: true });
       await announceOverview(run, options);

@@ -1,7 +1,8 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
-import { imagesToBuild } from "../../../src/local/local-images.ts";
+import { imagesToBuild, localImageLocation } from "../../../src/local/local-images.ts";
+import { registryDirectory } from "../../../src/local/local-registry.ts";
 import { hasParts, partDir } from "../../../src/local/toolchain/programs.ts";
 import { withLock } from "../../../src/system/lock.ts";
 import { cacheDir } from "../../../src/system/paths.ts";
@@ -17,7 +18,8 @@ test("a first start shows its dashboards while a program still waits for the com
 }) => {
   if ((await imagesToBuild([program])).length === 0) skip("this machine can pull the image, so nothing is compiled");
   await succeed(["local", "reset"]);
-  rmSync(partDir(program), { recursive: true, force: true });
+  const repository = join(registryDirectory, "docker/registry/v2/repositories", localImageLocation(program).repository);
+  for (const cached of [repository, partDir(program)]) rmSync(cached, { recursive: true, force: true });
   let output = "";
   const { ended } = await withLock(join(cacheDir, "compile.lock"), async () => {
     const started = asTyped(["start"], {}, (text) => void (process.stderr.write(text), (output += text)));
@@ -34,6 +36,7 @@ test("a first start shows its dashboards while a program still waits for the com
     return { ended: started };
   });
   expect((await ended).code).toBe(0);
+  expect(hasParts([program])).toBe(true);
   await eventually("the node's metrics", 90, () => query("count(node_memory_MemTotal_bytes)"));
   expect((await succeed(["start"])).stdout).toMatch(/^nothing to change: /m);
 });
