@@ -30,6 +30,7 @@ const otherFormats: Readonly<Record<string, (value: Mapping) => boolean>> = {
   "a GitLab pipeline": (value) => anyHas(value, "script"),
   "Pulumi.yaml": (value) => "name" in value && "runtime" in value,
   "Prometheus rules": (value) => valueAt(value, ["groups", "0", "rules"]) !== undefined,
+  "Grype's settings": (value) => valueAt(value, ["ignore", "0", "vulnerability"]) !== undefined,
   "a secrets file": (value) => Object.keys(value).every((key) => /^quorum:\w+\./.test(key)),
   "a cluster record": (value) => clusterRecordSchema.safeParse(value).success,
 };
