@@ -125,11 +125,11 @@ async function startLocalCluster(run: Run, options: Options): Promise<Run> {
       run = await deploy({ isStage: true });
     }
     unavailable.push(...(await early));
-    await overview;
     // Only the compiler takes long enough to be worth another deployment.
     const isCompiling = async () =>
       !(await images.hasImages(last)) && !hasParts(images.partsOf(await images.imagesToBuild(last)));
     if (sources.length > 0 && (await isCompiling())) {
+      await overview;
       writeUnavailable(workspace, options.stack, [...unavailable, ...last]);
       run = await deploy({ isStage: true });
       await announceOverview(run, options);
