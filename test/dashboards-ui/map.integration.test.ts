@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { asOfScrape, lastScrape } from "../../src/dashboards-ui/src/last-scrape.ts";
 import { type Known, nodeState } from "../../src/dashboards-ui/src/map/node-state.ts";
@@ -117,7 +118,10 @@ describe.skipIf(isMissing(prometheusBinary))("the map, with a real Prometheus an
     // This is the last rule that the map needs, so the others have been evaluated with the scraped series too.
     await vi.waitUntil(async () => (await ask("count_over_time(database:up:max[1h]) > 1")).length > 0, hangMillis);
     const [scrape] = await ask(lastScrape);
-    const measured = await measure(ask, (metric) => ask(asOfScrape(metric, scrape?.value ?? 0)));
+    // Neighbouring queries see different scrapes, as they can in a browser. No ratio may depend on that.
+    let asked = 0;
+    const askUnevenly = (query: string) => sleep(1500 * (asked++ % 2)).then(() => ask(query));
+    const measured = await measure(askUnevenly, (metric) => ask(asOfScrape(metric, scrape?.value ?? 0)));
     const workloads = Object.entries(pods).map(([name, [ready, wanted]]) => {
       return { kind: "Deployment", namespace: "apps", name, ready, wanted };
     });

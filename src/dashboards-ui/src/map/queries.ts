@@ -22,16 +22,22 @@ const responses = (labels: string, classes: string): string =>
 
 const ofController = 'source=~"traefik|nginx"';
 
+/** Errors get the label `failed`. They are in the same query as all requests, so that both come from the same scrapes. */
+const withErrors = (all: string, errors: string): string =>
+  `${all} or label_replace(${errors}, "failed", "true", "", "")`;
+
 /** These read Envoy's own metrics, as only Istio's build of it has `istio_requests_total`. */
 const queries = {
-  calls: byCall((labels) => `rate(${responses(labels, ".+")}[5m])`),
-  callErrors: byCall((labels) =>
-    [
-      `rate(${responses(labels, "5xx")}[5m])`,
-      ...grpcFailures.map(
-        (code) => `label_replace(rate(envoy_cluster_grpc_${code}{${labels}}[5m]), "grpc", "${code}", "", "")`,
-      ),
-    ].join(" or "),
+  calls: withErrors(
+    byCall((labels) => `rate(${responses(labels, ".+")}[5m])`),
+    byCall((labels) =>
+      [
+        `rate(${responses(labels, "5xx")}[5m])`,
+        ...grpcFailures.map(
+          (code) => `label_replace(rate(envoy_cluster_grpc_${code}{${labels}}[5m]), "grpc", "${code}", "", "")`,
+        ),
+      ].join(" or "),
+    ),
   ),
   callSeconds: `histogram_quantile(0.95, ${byCall((labels) => `rate(envoy_cluster_upstream_rq_time_bucket{${labels}}[5m])`, ", le")}) / 1000`,
   // Envoy creates this counter with the first such response, which is therefore no increase.
@@ -42,8 +48,7 @@ const queries = {
   refusals: `sum by (namespace, service) (
     increase(envoy_http_rbac{job="istio-proxy", authz_enforce_result="denied"}[5m])
     * on (namespace, pod) group_left (service) ${podServices}) > 0`,
-  visits: `source:requests:rate5m{${ofController}}`,
-  visitErrors: `source:request_errors:rate5m{${ofController}}`,
+  visits: withErrors(`source:requests:rate5m{${ofController}}`, `source:request_errors:rate5m{${ofController}}`),
   visitSeconds: `histogram_quantile(0.95, source:request_duration_seconds_bucket:rate5m{${ofController}})`,
   databasesUp: "database:up:max",
   instances: "postgres_cluster:instances:max",

@@ -22,6 +22,8 @@ interface EdgeTraffic {
 
 type Labels = Readonly<Record<string, string>>;
 
+const isErrors = ({ labels }: { readonly labels: Labels }): boolean => labels["failed"] !== undefined;
+
 /** Assigns the measurements to the edges and versions of a graph. */
 export function trafficOf(graph: Graph, measured: Measurements): Traffic {
   const nodes = new Map(graph.nodes.flatMap((node) => serviceKeys(node).map((key) => [key, node.id])));
@@ -36,7 +38,8 @@ export function trafficOf(graph: Graph, measured: Measurements): Traffic {
     return edgeKey({ from, to });
   };
   const edges = new Map<string, EdgeTraffic>();
-  for (const { labels, value } of [...measured.calls, ...measured.visits]) {
+  const requests = [...measured.calls, ...measured.visits];
+  for (const { labels, value } of requests.filter((sample) => !isErrors(sample))) {
     const edge = edges.get(keyOf(labels)) ?? {
       perSecond: 0,
       errorsPerSecond: 0,
@@ -51,14 +54,13 @@ export function trafficOf(graph: Graph, measured: Measurements): Traffic {
       const edge = edges.get(keyOf(labels));
       return edge === undefined || !Number.isFinite(value) ? [] : [{ edge, value }];
     });
-  for (const { edge, value } of onEdges([...measured.callErrors, ...measured.visitErrors]))
-    edge.errorsPerSecond += value;
+  for (const { edge, value } of onEdges(requests.filter(isErrors))) edge.errorsPerSecond += value;
   for (const { edge, value } of onEdges([...measured.callSeconds, ...measured.visitSeconds]))
     edge.seconds = Math.max(edge.seconds ?? 0, value);
   for (const { edge } of onEdges(measured.rejectedCalls)) edge.hasClientErrors = true;
 
   const versions = new Map<string, Map<string, number>>();
-  for (const { labels, value } of measured.calls) {
+  for (const { labels, value } of measured.calls.filter((sample) => !isErrors(sample))) {
     const { node = "", version } = calleeOf(labels) ?? {};
     if (version === undefined) continue;
     const rates = versions.get(node) ?? new Map<string, number>();
