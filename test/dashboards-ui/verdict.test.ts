@@ -8,21 +8,21 @@ describe("the first line of the overview", () => {
     const known = { ...ready, services: [{ name: "web", checks: [] }], missing: ["CPU and memory", "volumes"] };
     expect(verdictOf(known)).toEqual({
       severity: "info",
-      text: "All pods are ready, no alert is firing. Not measured: requests, CPU and memory, volumes.",
+      text: "All pods are ready, no alert needs attention. Not measured: requests, CPU and memory, volumes.",
     });
   });
 
   it("does not call pods ready that nothing reports", () => {
     expect(verdictOf({ ...ready, workloads: [] })).toEqual({
       severity: "info",
-      text: "No alert is firing. Not measured: pods, requests.",
+      text: "No alert needs attention. Not measured: pods, requests.",
     });
   });
 
   it("is green if the site responds", () => {
     expect(verdictOf({ ...ready, services: [{ name: "web", checks: [{ isUp: true }] }] })).toEqual({
       severity: "success",
-      text: "All pods are ready, 1 site responds, no alert is firing. Not measured: requests.",
+      text: "All pods are ready, 1 site responds, no alert needs attention. Not measured: requests.",
     });
   });
 

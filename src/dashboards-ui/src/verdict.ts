@@ -44,7 +44,7 @@ export function verdictOf({ workloads, alerts, services, missing }: Known): {
   const good = [
     ...(workloads.length > 0 ? ["all pods are ready"] : []),
     ...counted(sites.length, "site responds", "sites respond"),
-    "no alert is firing",
+    "no alert needs attention",
   ];
   const unknown = [...(workloads.length === 0 ? ["pods"] : []), ...(isCounted ? [] : ["requests"]), ...missing];
   const state = (faults.length > 0 ? faults : good).join(", ").replace(/^./, (first) => first.toUpperCase());
