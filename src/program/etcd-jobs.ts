@@ -20,7 +20,9 @@ export function createEtcdJobs({ config, provider, images }: StackContext, platf
   const { controlPlane, monitoring } = config;
   // The first `npx quorum start` deploys the apps while it still builds the images of the monitoring.
   const isBuilding =
-    controlPlane.mode === "kubeadm" && controlPlane.local && config.images.unavailable.includes("prometheus");
+    controlPlane.mode === "kubeadm" &&
+    controlPlane.local &&
+    ["prometheus", "node-exporter"].some((image) => config.images.unavailable.includes(image));
   const watched = isBuilding || (monitoring.prometheus.enabled && monitoring.nodeExporter.enabled);
   for (const warning of etcdJobWarnings(controlPlane, watched)) void pulumi.log.warn(warning);
   if (controlPlane.mode === "existing") return;

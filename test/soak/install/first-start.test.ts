@@ -36,6 +36,7 @@ test("a first start shows its dashboards while a program still waits for the com
     return { ended: started };
   });
   expect((await ended).code).toBe(0);
+  expect(output).not.toContain("is not monitored");
   expect(hasParts([program])).toBe(true);
   await eventually("the node's metrics", 90, () => query("count(node_memory_MemTotal_bytes)"));
   expect((await succeed(["start"])).stdout).toMatch(/^nothing to change: /m);

@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { rmSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { newStack } from "../../../src/cli/commands/new.ts";
@@ -51,6 +51,9 @@ it("the map of an imported app shows its database, healthy and down", async ({ o
     "compose.yaml": compose,
   });
   const stack = new WatchedStack(name, file, kubeconfig, namespaces);
+  // The first `up` of a stack that is not local adds an owner to this file.
+  const projectFile = join(projectRoot, "Pulumi.yaml");
+  const project = readFileSync(projectFile);
   onTestFinished(async () => {
     try {
       await stack.quorum("down", "--yes");
@@ -66,6 +69,7 @@ it("the map of an imported app shows its database, healthy and down", async ({ o
       );
       for (const path of [file, join(projectRoot, `cluster.${name}.yaml`), join(stateDir, `secrets.${name}.yaml`)])
         rmSync(path, { force: true });
+      writeFileSync(projectFile, project);
       source.remove();
     }
   }, 600_000);
