@@ -5,13 +5,16 @@ import { isDeepStrictEqual } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
 import { parseDocument, stringify } from "yaml";
 import { readRendered } from "../../../src/cli/diff/rendered.ts";
+import { ensureImages } from "../../../src/local/local-images.ts";
 import { shellQuote } from "../../../src/plan/util/index.ts";
 import { inTemporaryDirectory } from "../../../src/system/files.ts";
 import { packageRoot } from "../../../src/system/paths.ts";
 import { run } from "../../../src/system/run.ts";
 import { ensureOfficialImages } from "../../e2e/support/official-images/build.ts";
 import { inPod } from "../../e2e/support/official-images/in-pod.ts";
-import { OwnStack } from "../../e2e/support/own-stack.ts";
+import { OwnStack, type Sections } from "../../e2e/support/own-stack.ts";
+import { list, pods } from "../../e2e/support/quorum.ts";
+import { earlierArchive } from "../../support/package-archive.ts";
 import { UserRepository } from "../../support/user-repository.ts";
 import { blocksIn } from "../../support/code-blocks.ts";
 import { checkOutRelease } from "../support/first-release.ts";
@@ -86,18 +89,10 @@ it.each(sections)("lists exactly the pod templates that have changed since $rele
   }),
 );
 
-it(`a project of ${previous} upgrades by the page's commands, moves to edition 4, and keeps every row`, async () => {
-  const stack = new OwnStack("upgraded");
-  const project = new UserRepository("upgraded", {
-    ".gitignore": "node_modules/\n.quorum/\n",
-    "package.json": '{ "private": true, "type": "module" }\n',
-    "Pulumi.yaml": "name: upgraded\nruntime: nodejs\nmain: quorum.mjs\n",
-    "quorum.mjs": 'import { deploy } from "quorum/stack";\n\nexport default await deploy();\n',
-  });
-  onTestFinished(async () => {
-    await project.tryShell("npx --no quorum down --yes");
-    project.remove();
-  });
+/** A committed project with the package of an earlier commit. `commands` deploy it, and its database then gets rows. */
+async function earlierProject(commit: string, edition: number, services: Sections, commands: string) {
+  const stack = new OwnStack(`upgraded-${edition}`);
+  const file = `Pulumi.${stack.name}.yaml`;
   const db = {
     image: "postgres:15",
     env: { PGDATA: "/var/lib/postgresql/data/main" },
@@ -105,20 +100,27 @@ it(`a project of ${previous} upgrades by the page's commands, moves to edition 4
     volumes: { data: { mountPath: "/var/lib/postgresql/data", storageGiB: 1 } },
   };
   const config = stack.sections({
-    edition: 3,
+    edition,
     images: { ...stack.images, builds: {}, digests: "allowed" },
-    services: { db },
+    services: { db, ...services },
     security: { generatedSecrets: { db: {} } },
   });
-  const file = `Pulumi.${stack.name}.yaml`;
-  project.write({ [file]: stringify({ config }) });
+  const project = new UserRepository("upgraded", {
+    ".gitignore": "node_modules/\n.quorum/\n",
+    "package.json": '{ "private": true, "type": "module" }\n',
+    "Pulumi.yaml": "name: upgraded\nruntime: nodejs\nmain: quorum.mjs\n",
+    "quorum.mjs": 'import { deploy } from "quorum/stack";\n\nexport default await deploy();\n',
+    [file]: stringify({ config }),
+  });
+  onTestFinished(async () => {
+    await project.tryShell("npx --no quorum down --yes");
+    project.remove();
+  });
   await ensureOfficialImages(["postgres"], console.log);
-  await project.shell(`git init --quiet
-  git clone --quiet --no-checkout ${shellQuote(packageRoot)} ../old
-  (cd ../old && git checkout --quiet ${previous} && npm run build && npm pack ./dist)
-  mv ../old/quorum-*.tgz .
-  npm install -D ./quorum-*.tgz
-  npx quorum up --engine direct
+  await project.shown(`git init --quiet
+  cp ${shellQuote(await earlierArchive(commit))} quorum-earlier.tgz
+  npm install -D ./quorum-earlier.tgz
+  ${commands}
   git add --all
   git commit --quiet --message 'Deploy the database'`);
   const sql = (text: string) => inPod(stack, "db", `psql -U postgres -tAc "${text}"`);
@@ -131,15 +133,68 @@ it(`a project of ${previous} upgrades by the page's commands, moves to edition 4
   const before = await state();
   expect(before.rows).toMatch(/^5000\|/);
 
+  /** Runs commands that must neither change the database nor restart it. */
+  const keepingData = async (lines: string): Promise<string> => {
+    const output = await project.shown(lines);
+    expect(await state()).toEqual(before);
+    return output;
+  };
   const blocks = blocksIn("docs/upgrading.md", "sh");
   expect(blocks).toHaveLength(2);
   const [upgrade = "", changeEdition = ""] = blocks;
-  await project.shell(`cd ${shellQuote(packageRoot)} && npm run install-in ${shellQuote(project.directory)}`);
-  await project.shell(upgrade);
-  expect(await state()).toEqual(before);
+  return {
+    stack,
+    keepingData,
+    upgrade: () =>
+      keepingData(`(cd ${shellQuote(packageRoot)} && npm run install-in ${shellQuote(project.directory)})\n${upgrade}`),
+    moveToNextEdition: () => {
+      const next = `quorum:edition: ${edition + 1}`;
+      project.write({ [file]: project.read(file).replace(`quorum:edition: ${edition}`, next) });
+      expect(project.read(file)).toContain(next);
+      return keepingData(changeEdition);
+    },
+  };
+}
 
-  project.write({ [file]: project.read(file).replace("quorum:edition: 3", "quorum:edition: 4") });
-  expect(project.read(file)).toContain("quorum:edition: 4");
-  await project.shell(changeEdition);
-  expect(await state()).toEqual(before);
+it(`a project of ${previous} upgrades by the page's commands, moves to edition 4, and keeps every row`, async () => {
+  const project = await earlierProject(previous, 3, {}, "npx quorum up --engine direct");
+  await project.upgrade();
+  await project.moveToNextEdition();
+});
+
+it("a project of c05a0671 upgrades with every row and secret, moves to edition 5, and rolls back to its first release", async () => {
+  await ensureImages(["busybox"], console.log);
+  const web = {
+    image: "busybox",
+    command: ["sh", "-c", "trap exit TERM; httpd -f -p 8080 & wait"],
+    port: 8080,
+    resources: { cpuMillis: 10 },
+    // The upgrade moves TOKEN from the pod's template to a Secret.
+    env: { RELEASE: "first", TOKEN: { secure: "unset" } },
+    secrets: { env: { API_KEY: { secure: "unset" } } },
+  };
+  const { stack, upgrade, moveToNextEdition, keepingData } = await earlierProject(
+    "c05a0671",
+    4,
+    { web },
+    `echo token-of-the-test | npx quorum secret set TOKEN
+    echo key-of-the-test | npx quorum secret set API_KEY
+    npx quorum up --engine direct
+    sed -i 's/RELEASE: first/RELEASE: second/' Pulumi.*.yaml
+    npx quorum up`,
+  );
+  const expectRelease = async (name: string): Promise<void> => {
+    expect(await inPod(stack, "web", "echo $RELEASE $TOKEN $API_KEY")).toBe(
+      `${name} token-of-the-test key-of-the-test`,
+    );
+    expect(JSON.stringify(await list("deployments", stack.apps))).not.toMatch(/(token|key)-of-the-test/);
+  };
+
+  await upgrade();
+  await expectRelease("second");
+  const running = await pods("web", stack.apps);
+  await moveToNextEdition();
+  expect(await pods("web", stack.apps)).toEqual(running);
+  expect(await keepingData("npx quorum rollback 1")).toContain("rolling back to release 1");
+  await expectRelease("first");
 });
