@@ -190,7 +190,7 @@ export const commands: Readonly<Record<string, Command>> = {
     load: async () => (await import("./commands/run.ts")).run,
   },
   restart: {
-    group: "operations",
+    group: "everyday",
     summary: "replace the pods of services, one at a time",
     arguments: ["SERVICE…"],
     options: [...cluster, "timeout"],
@@ -205,7 +205,7 @@ export const commands: Readonly<Record<string, Command>> = {
     load: async () => (await import("./commands/open.ts")).open,
   },
   history: {
-    group: "operations",
+    group: "everyday",
     summary: "list a stack's releases, with their commits and changes",
     options: [...cluster, "json"],
     load: async () => (await import("./commands/history.ts")).history,
@@ -545,7 +545,7 @@ export const commands: Readonly<Record<string, Command>> = {
     load: async () => (await import("./commands/fill.ts")).fill,
   },
   secret: {
-    group: "operations",
+    group: "everyday",
     summary: "set, remove and list secrets, and rotate generated ones",
     options: inCluster,
     subcommands: {

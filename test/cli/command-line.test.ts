@@ -99,6 +99,9 @@ describe("positional arguments", () => {
     ["up --dry-run=server", "--dry-run is not an option; did you mean npx quorum preview?"],
     ["control-plane --dry-run replace a", "did you mean --show?"],
     ["backup restore all --yes --dry-run", "without --yes, the command only shows its steps"],
+    ["exec web ls -la", "-l is not an option; if it is one of your command, put -- before that: exec web -- ls …"],
+    ["run -s prod web rails --json", "--json is not an option of run; if it is one of your command, put -- before"],
+    ["exec web --stak prod ls", "--stak is not an option; did you mean --stack?"],
     ["down --dry-run", "down has no dry run"],
   ])("%s is rejected", (line, message) => expect(() => parse(line)).toThrow(message));
 
@@ -164,6 +167,7 @@ const tooWide = (text: string) => text.split("\n").filter((line) => line.length 
 test("--help fits one screen, and names a manual that exists", () => {
   const help = overview(commands);
   expect(help.split("\n").length).toBeLessThan(24);
+  for (const name of ["secret", "history", "restart"]) expect(help).toContain(`\n  ${name} `);
   expect(tooWide(help)).toEqual([]);
   expect(existsSync(/docs\/: (.*)/.exec(help)?.[1] ?? "")).toBe(true);
 });

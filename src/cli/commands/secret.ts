@@ -19,6 +19,7 @@ import { requireAccess } from "../../engine/kubernetes/require-access.ts";
 /** `npx quorum secret`: the values that users set, and the secrets that are generated in the cluster. */
 export async function secret(argv: string[]): Promise<number> {
   refuseValue(positionalsOf(argv));
+  refuseReading(positionalsOf(argv));
   const { subcommand, words, options } = readWords("secret", argv);
   const [target = ""] = words;
   const given = createRun(options);
@@ -51,5 +52,13 @@ function refuseValue([subcommand, name = "", ...others]: readonly string[]): voi
   if (subcommand === "set" && (name.includes("=") || others.length > 0))
     throw new Error(
       "secret set takes only a name, as arguments are visible in the shell's history and the list of processes; type the value at the prompt, or pass it on standard input or with --env-file",
+    );
+}
+
+/** The nearest subcommand by spelling would be `set`, which overwrites the value. */
+function refuseReading([subcommand = ""]: readonly string[]): void {
+  if (["get", "show", "read", "print"].includes(subcommand))
+    throw new Error(
+      `"${subcommand}" is not a subcommand of secret, which prints no values; secret list shows the names, and npx quorum exec SERVICE -- printenv NAME prints a variable of a running service`,
     );
 }

@@ -51,10 +51,10 @@ function readValues(usage: Usage, args: string[]): Values {
   for (const token of parseArgs({ args, options: optionTable, strict: false, tokens: true }).tokens) {
     if (token.kind !== "option" || usage.options.includes(token.name as OptionName)) continue;
     const isKnown = Object.hasOwn(optionTable, token.name);
-    if (!isKnown || usage.ignores?.includes(token.name as OptionName) !== true)
-      throw new Error(
-        `${token.rawName} is not an option${isKnown ? ` of ${usage.name}` : ""}; ${optionFix(usage, token.name)}`,
-      );
+    if (!isKnown || usage.ignores?.includes(token.name as OptionName) !== true) {
+      const fix = separatorFix(usage, args.slice(0, token.index)) ?? optionFix(usage, token.name);
+      throw new Error(`${token.rawName} is not an option${isKnown ? ` of ${usage.name}` : ""}; ${fix}`);
+    }
     printToStderr(`warning: ${usage.name} ignores ${token.rawName}; remove it`);
   }
   const values = parseStrictly(usage, args);
@@ -76,6 +76,13 @@ function parseStrictly(usage: Usage, args: string[]): Values {
     const [reason = ""] = (error as Error).message.split(/\.?\n/);
     throw new Error(`${reason}; ${allowedOptions(usage)}`, { cause: error });
   }
+}
+
+/** An option after the first word of a command for a container is probably meant for that command. */
+function separatorFix(usage: Usage, earlier: readonly string[]): string | undefined {
+  const [service, program] = positionalsOf(earlier);
+  if (program === undefined || usage.arguments?.includes("[-- COMMAND…]") !== true) return undefined;
+  return `if it is one of your command, put -- before that: ${usage.name} ${service ?? ""} -- ${program} …`;
 }
 
 function optionFix(usage: Usage, typed: string): string {

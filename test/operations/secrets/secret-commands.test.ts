@@ -268,6 +268,13 @@ test("a rollback refuses a value that differs from the running one, if that cann
   expect(running()).toMatchObject({ EXTRA: "value-2" });
 });
 
+test("secret get names the ways to read, and not the subcommand that overwrites", async () => {
+  const { run } = await team();
+  const result = await run("secret get PAY_KEY");
+  expectOutput(result, "printenv NAME", 1);
+  expect(result.text).not.toContain("secret set");
+});
+
 test("a value among the arguments is not repeated, and a $ in an env file is not expanded", async () => {
   const { run, set, writes } = await team();
   expectOutput(await run("secret set PAY_KEY=value-1"), "takes only a name", 1);
