@@ -15,6 +15,7 @@ import { hostServiceWarnings, ignoredAnnotationWarnings, ingressHints } from "..
 import { missingAddonWarnings } from "../config/missing-addons.ts";
 import { runnerOf } from "../config/runner.ts";
 import type { StackConfig } from "./load-config.ts";
+import { entrypointWarnings } from "./entrypoint-warnings.ts";
 import { envFileWarnings } from "./env-in-context.ts";
 import { projectRoot } from "../roots/index.ts";
 import { openAccessWarnings } from "../plan/monitoring/index.ts";
@@ -42,6 +43,7 @@ export function logWarnings(config: StackConfig): void {
   advise([
     ...config.warnings.filter((warning) => !dataWarnings.includes(warning)),
     ...uncalledServiceWarnings(config),
+    ...entrypointWarnings(config, projectRoot),
     ...ignoredReplicaWarnings(config),
     ...scheduleWarnings(config),
     ...trafficWarnings(config),

@@ -291,8 +291,12 @@ export const processKeys = {
   command: words()
     .min(1, { error: "at least one argument; remove it to run the image's own command" })
     .optional()
-    .describe("Replaces the image's entrypoint. Default: the image's own."),
-  args: words().optional().describe("Arguments of the command. Default: the image's own."),
+    .describe("Replaces the image's ENTRYPOINT and CMD, like `entrypoint` in Compose. Default: the image's own."),
+  args: words()
+    .optional()
+    .describe(
+      "Replaces the image's CMD and keeps its ENTRYPOINT, like `command` in Compose. With `command`, these are its arguments, and even `[]` confirms that it replaces the ENTRYPOINT. Default: the image's own.",
+    ),
   env: processEnvironment()
     .default({})
     .describe(

@@ -1,5 +1,5 @@
 /** The instructions of a Dockerfile, each with its keyword in upper case. */
-function instructionsOf(dockerfile: string): { readonly keyword: string; readonly text: string }[] {
+export function instructionsOf(dockerfile: string): { readonly keyword: string; readonly text: string }[] {
   const lines = dockerfile.replaceAll(/^[ \t]*#.*\r?\n/gm, "").replaceAll(/[\\`][ \t]*\r?\n/g, "");
   return [...lines.matchAll(/^[ \t]*([a-z]+)[ \t]+(.*)/gim)].map(([, keyword = "", text = ""]) => ({
     keyword: keyword.toUpperCase(),
