@@ -5,6 +5,7 @@ import { interrupt } from "../../system/process.ts";
 import { followMembers, linePrinter } from "../../operations/pods/follow-logs.ts";
 import { type LiveMember, type Member, readMembers, selectMembers } from "../../operations/pods/live-app.ts";
 import { type LogLine, PodLogs } from "../../operations/pods/pod-logs.ts";
+import type { StoredLog } from "../../operations/pods/stored-logs.ts";
 import { readWords } from "../options/options.ts";
 import { printLine, printToStderr } from "../../system/output.ts";
 import { openRunningStack } from "../running/open-running.ts";
@@ -30,7 +31,9 @@ export async function logs(argv: string[]): Promise<number> {
     linesOfStoppedRuns(kubectl, members, tail),
   ]);
   const store = outline.logStore;
-  const stored = since === undefined || store === undefined ? [] : await storedLines(kubectl, store, live, since);
+  const ofStore =
+    since === undefined || store === undefined ? undefined : await storedLogs(kubectl, store, live, since);
+  const stored = [...(ofStore?.values() ?? [])].flatMap(({ lines }) => lines);
   const isStored = new Set(stored.map(({ source }) => source));
   const printed = await podLogs.printPresent(live, tail, [
     ...[...Map.groupBy(stored, ({ source }) => source).values()].flatMap((lines) =>
@@ -38,10 +41,22 @@ export async function logs(argv: string[]): Promise<number> {
     ),
     ...kept.filter(({ source, time }) => !isStored.has(source) && (since === undefined || new Date(time) >= since)),
   ]);
+  if (since !== undefined) {
+    const { lateStartLine } = await import("../../operations/pods/log-start.ts");
+    const late = await lateStartLine(kubectl, live, since, (member) => {
+      const { lines = [], isCovered } = ofStore?.get(member) ?? {};
+      const times = [...lines, ...kept.filter(({ source }) => source === member.name)].map(({ time }) => time);
+      // A store that is unavailable has its own warning.
+      return { firstLine: times.sort()[0], isCovered: store === undefined ? undefined : (isCovered ?? true) };
+    });
+    if (late !== undefined) warn(late);
+  }
   if (options.follow !== true) {
     const none = since === undefined ? "no pod has log lines" : "no pod has log lines from that time";
     const older = store !== undefined && since === undefined ? "; for those of deleted pods, add --since 1d" : "";
-    if (printed === 0) printToStderr(`${none}${older}`);
+    const gone =
+      store === undefined && live.some(({ pods }) => pods.length === 0) ? "; a pod's log is deleted with the pod" : "";
+    if (printed === 0) printToStderr(`${none}${older}${since === undefined ? "" : gone}`);
     return 0;
   }
   // As in `| grep -m1`.
@@ -53,17 +68,17 @@ export async function logs(argv: string[]): Promise<number> {
 }
 
 /** The lines of deleted pods. If the store does not answer, those of the existing pods are still useful. */
-async function storedLines(
+async function storedLogs(
   kubectl: Kubectl,
   store: NonNullable<Outline["logStore"]>,
   members: readonly LiveMember[],
   since: Date,
-): Promise<LogLine[]> {
+): Promise<Map<LiveMember, StoredLog> | undefined> {
   const { readDeletedPods } = await import("../../operations/pods/stored-logs.ts");
   return readDeletedPods(kubectl, { ...store, warn }, members, since).catch((error: unknown) => {
     if (error instanceof Interrupted) throw error;
     warn(`the lines of deleted pods are missing, as the log store is unavailable: ${(error as Error).message}`);
-    return [];
+    return undefined;
   });
 }
 
