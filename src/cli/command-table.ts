@@ -279,7 +279,7 @@ export const commands: Readonly<Record<string, Command>> = {
   down: {
     group: "everyday",
     summary: "delete the resources of a stack",
-    options: change,
+    options: [...change, "delete-data"],
     suggestFor: ["destroy", "delete", "remove", "uninstall"],
     load: async () => (await import("./commands/down.ts")).down,
   },

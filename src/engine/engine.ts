@@ -1,3 +1,4 @@
+import type { DeletionSummary } from "./inventory/delete-data.ts";
 import type { Kubectl } from "./kubernetes/kubectl.ts";
 import type { ObjectChange } from "./planner/changes.ts";
 import type { Session } from "./session/session.ts";
@@ -28,9 +29,16 @@ export interface Engine {
    * @param expectsNoChange compares with the cluster and not with a state, and fails if anything would change
    */
   preview(json: boolean, expectsNoChange?: boolean): Promise<object | undefined>;
-  /** Deletes the stack's objects, except for protected and retained ones. */
-  down(guard?: RemovalGuard): Promise<void>;
+  /**
+   * Deletes the stack's objects, except for protected and retained ones.
+   *
+   * @param withData makes it delete the stack's retained data too, and replaces the session's prompt
+   */
+  down(guard?: RemovalGuard, withData?: ConfirmDeletion): Promise<void>;
 }
+
+/** Shows what a `down` with data deletes and what remains, and throws unless the user agrees. */
+export type ConfirmDeletion = (summary: DeletionSummary) => Promise<void>;
 
 /** Throws to stop a `down` before it deletes anything. It gets a client if the deletion needs the cluster, which must then answer. */
 export type RemovalGuard = (kubectl: Kubectl | undefined) => Promise<void>;

@@ -1,5 +1,6 @@
 import { guardRemoval } from "../../operations/deploy/guard-removal.ts";
 import { openEngine } from "../../operations/stack/open-engine.ts";
+import { dataDeletionPrompt } from "../../operations/stack/data-deletion-prompt.ts";
 import { dataLossPrompt } from "../../operations/stack/data-loss-prompt.ts";
 import { chooseCluster } from "../../operations/stack/choose-cluster.ts";
 import { readOptions } from "../options/options.ts";
@@ -15,7 +16,7 @@ import { requireDeployAccess } from "../../operations/access/deploy-access.ts";
 import { unshareReleases } from "../../operations/access/share-releases.ts";
 import { freeNamespace } from "../../operations/previews/reservations.ts";
 
-/** `npx quorum down`: deletes all objects that a stack created, except for protected and retained ones. */
+/** `npx quorum down`: deletes all objects that a stack created, except for protected and retained ones, unless it has `--delete-data`. */
 export async function down(argv: string[]): Promise<number> {
   const options = readOptions("down", argv);
   using _progress = showProgress(options);
@@ -23,18 +24,18 @@ export async function down(argv: string[]): Promise<number> {
   await requireDeployAccess(onCluster);
   await guardEphemeral(onCluster);
   const run = await selectEngine(onCluster);
-  await destroy(run);
+  await destroy(run, options["delete-data"] === true);
   await unshareReleases(run);
   await removeReleases(run);
   await freeNamespace(run);
   return 0;
 }
 
-async function destroy(run: Run): Promise<void> {
+async function destroy(run: Run, deletesData: boolean): Promise<void> {
   const guard = await guardRemoval(run.stack);
   const engine = await openEngine(
     { ...run, stack: withoutClusterSecrets(run.stack) },
     dataLossPrompt("down", run.options, run.log),
   );
-  await engine.down(guard);
+  await engine.down(guard, deletesData ? dataDeletionPrompt(run) : undefined);
 }

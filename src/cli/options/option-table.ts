@@ -192,6 +192,7 @@ export const optionTable = {
   "secret-only": { type: "boolean", help: "change the Secret, although a server keeps the old value in its data" },
   overwrite: { type: "boolean", help: "replace the files that the volume has" },
   yes: { type: "boolean", short: "y", help: "confirm permanent data loss without a prompt" },
+  "delete-data": { type: "boolean", help: "also delete the volumes and secrets that are otherwise kept; backups stay" },
   "allow-empty-volumes": {
     type: "boolean",
     help: "allow a change after which a service starts with an empty volume or none instead of its data",

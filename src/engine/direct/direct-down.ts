@@ -13,11 +13,12 @@ import { getPermitted } from "../kubernetes/read-objects.ts";
 import { describe, identityOf, keyOf, type ObjectIdentity } from "../runtime/objects.ts";
 import { claimOf, type Evaluation, evaluate, openCluster, type Session } from "../session/session.ts";
 import { isControlPlaneStep } from "../hosts/host-step.ts";
+import { type DataDeletion, deleteData, planDataDeletion } from "../inventory/delete-data.ts";
 import { deleteKeptLines } from "../inventory/delete-kept.ts";
-import type { RemovalGuard } from "../engine.ts";
+import type { ConfirmDeletion, RemovalGuard } from "../engine.ts";
 
 /** Deletes every object of the stack, except for protected and retained ones, which are listed. Hosts keep their control plane. */
-export async function down(session: Session, guard?: RemovalGuard): Promise<void> {
+export async function down(session: Session, guard?: RemovalGuard, withData?: ConfirmDeletion): Promise<void> {
   const { workspace, config, log } = session;
   using _lock = takeLock(workspace, config.stack);
   const evaluation = await evaluate(session, "down");
@@ -29,18 +30,22 @@ export async function down(session: Session, guard?: RemovalGuard): Promise<void
   await session.checkEngine?.(kubectl);
   await guard?.(kubectl);
   const home = await findHome(kubectl, claimOf(session), evaluation.objects);
-  const { removals, hasInventory } = await findRemovals(kubectl, home, evaluation);
+  const { entries, hasInventory } = await findEntries(kubectl, home, evaluation);
+  const deletion = withData && (await planDataDeletion(kubectl, home, entries));
+  const removals = deletion?.removals ?? (await planRemovals(kubectl, home, entries, []));
   if (removals.length === 0 && !hasInventory) {
     log("nothing to delete: the cluster has no object of this stack");
     return;
   }
   const removed = deletedOf(removals);
-  if (session.confirm === undefined) warnOfLosses("down", userLosses(removed), log);
+  if (deletion !== undefined) await withData?.(deletion);
+  else if (session.confirm === undefined) warnOfLosses("down", userLosses(removed), log);
   else await session.confirm(await lossesOfRemoval(kubectl, removed));
-  const claims = await removeObjects(session, kubectl, home, removals);
+  const claims = await removeObjects(session, kubectl, home, removals, deletion);
   const kept = removals.filter(({ keptBecause }) => keptBecause !== undefined).map(({ entry }) => entry);
   const hosts = evaluation.resources.some(isControlPlaneStep) ? "; hosts keep their control plane" : "";
   log(`${deletions(removals).length} deleted, ${kept.length + claims.length} kept${hosts}`);
+  if (deletion !== undefined) return;
   for (const line of deleteKeptLines(evaluation.cluster, deletable(kept, claims))) log(line);
 }
 
@@ -52,11 +57,11 @@ function deletable(kept: readonly InventoryEntry[], claims: readonly ObjectIdent
   return [...own, ...claims.filter(({ namespace = "" }) => used.has(namespace) && !shared.has(namespace))];
 }
 
-async function findRemovals(
+async function findEntries(
   kubectl: Kubectl,
   home: StackHome,
   evaluation: Evaluation,
-): Promise<{ removals: Removal[]; hasInventory: boolean }> {
+): Promise<{ entries: InventoryEntry[]; hasInventory: boolean }> {
   const [stored] = await kubectl.get([inventoryIdentity(home.name)]);
   const program = entriesOf(evaluation.waves);
   const before =
@@ -64,7 +69,7 @@ async function findRemovals(
   // The program determines what is protected now; the inventory determines what was created.
   const known = new Map(program.map((entry) => [keyOf(entry), entry]));
   const entries = before.map((entry) => known.get(keyOf(entry)) ?? entry);
-  return { removals: await planRemovals(kubectl, home, entries, []), hasInventory: stored !== undefined };
+  return { entries, hasInventory: stored !== undefined };
 }
 
 /** @returns the claims that stay in the kept namespaces, but are no objects of the program */
@@ -73,6 +78,7 @@ async function removeObjects(
   kubectl: Kubectl,
   home: StackHome,
   removals: readonly Removal[],
+  deletion: DataDeletion | undefined,
 ): Promise<ObjectIdentity[]> {
   const { log, timeoutSeconds } = session;
   const lease = await Lease.acquire(kubectl, home.name);
@@ -81,6 +87,7 @@ async function removeObjects(
   let claims: ObjectIdentity[];
   try {
     for (const { entry, keptBecause } of kept) log(`! ${describe(entry)} stays: ${keptBecause ?? ""}`);
+    if (deletion !== undefined) await deleteData(kubectl, deletion, session);
     await removeAll(removed, { kubectl, timeoutSeconds, log });
     claims = await claimsLeft(kubectl, kept);
     for (const claim of claims) log(`! ${describe(claim)} stays: its namespace is kept`);

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import type { Engine, Outputs, RemovalGuard, UpOptions } from "../engine.ts";
+import type { ConfirmDeletion, Engine, Outputs, RemovalGuard, UpOptions } from "../engine.ts";
 import type { Session } from "../session/session.ts";
 import { down } from "./direct-down.ts";
 import { preview } from "./direct-preview.ts";
@@ -47,7 +47,7 @@ export class DirectEngine implements Engine {
     return readOutputs(this.#session, access, showsSecrets);
   }
 
-  down(guard?: RemovalGuard): Promise<void> {
-    return down(this.#session, guard);
+  down(guard?: RemovalGuard, withData?: ConfirmDeletion): Promise<void> {
+    return down(this.#session, guard, withData);
   }
 }

@@ -39,7 +39,8 @@ const holders = new Set([
   "Secret",
 ]);
 /** Kinds that users and their tools create in a namespace, in addition to claims. Objects that these create have an owner. */
-const listedKinds = "persistentvolumeclaims,secrets,deployments.apps,statefulsets.apps,daemonsets.apps,cronjobs.batch";
+export const listedKinds =
+  "persistentvolumeclaims,secrets,deployments.apps,statefulsets.apps,daemonsets.apps,cronjobs.batch";
 /** Shows which values of a Secret the program wrote. */
 const managed = "--show-managed-fields";
 /** Maximum number of other users' objects that are listed by name. */
@@ -61,10 +62,15 @@ interface RemovedObject {
   readonly keptBecause: string | undefined;
 }
 
-/** The data that applying a plan would permanently delete. Changes nothing. */
+/**
+ * The data that applying a plan would permanently delete. Changes nothing.
+ *
+ * @param erased the names of volumes that are deleted with their claims, whatever their reclaim policy is
+ */
 export async function findLosses(
   kubectl: Kubectl,
   { changes, removals }: { readonly changes: readonly Resizing[]; readonly removals: readonly RemovedObject[] },
+  erased: ReadonlySet<string> = new Set(),
 ): Promise<DataLoss[]> {
   const removed = deletedOf(removals);
   const identities = removed.filter(mayHold);
@@ -81,7 +87,7 @@ export async function findLosses(
   const contents = found.flat();
   const retained = await volumesThatStay(
     kubectl,
-    contents.flatMap(({ claims = [] }) => claims),
+    contents.flatMap(({ claims = [] }) => claims).filter((claim) => !erased.has(volumeOf(claim))),
   );
   const losses = contents.flatMap(({ object, claims = [], others = [] }) => {
     const emptied = claims.filter((claim) => isBound(claim) && !retained.has(volumeOf(claim)));
@@ -107,9 +113,13 @@ export function warnOfLosses(command: "up" | "down", losses: readonly DataLoss[]
 }
 
 /** The data that deleting these objects would permanently delete, including the claims that go with a StatefulSet. */
-export async function lossesOfRemoval(kubectl: Kubectl, removed: readonly RemovedEntry[]): Promise<DataLoss[]> {
+export async function lossesOfRemoval(
+  kubectl: Kubectl,
+  removed: readonly RemovedEntry[],
+  erased?: ReadonlySet<string>,
+): Promise<DataLoss[]> {
   const removals = removed.map((entry) => ({ entry, keptBecause: undefined }));
-  return findLosses(kubectl, { changes: await deletedStatefulSets(kubectl, removed), removals });
+  return findLosses(kubectl, { changes: await deletedStatefulSets(kubectl, removed), removals }, erased);
 }
 
 /**

@@ -22,7 +22,7 @@ export function deleteKeptLines({ kubeconfig, context }: KubectlTarget, kept: re
   );
   if (commands.length === 0) return [];
   return [
-    "to delete what is kept, with its data, run this and then down again:",
+    "to delete what is kept, with its data, repeat down with --delete-data, or run this and then down again:",
     ...commands.map((line) => `  ${line}`),
     ...(kept.some(({ kind }) => kind === "Namespace" || kind === "CustomResourceDefinition")
       ? ["a namespace or a definition is deleted with all its objects, including those of others"]

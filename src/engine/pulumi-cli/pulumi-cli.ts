@@ -8,7 +8,7 @@ import { describeFailure, ExitError, Interrupted } from "../../system/errors.ts"
 import { writePrivate } from "../../system/files.ts";
 import { lastLines } from "../../system/process.ts";
 import { withoutTasks } from "../../system/progress.ts";
-import type { Outputs, RemovalGuard, UpOptions } from "../engine.ts";
+import type { ConfirmDeletion, Outputs, RemovalGuard, UpOptions } from "../engine.ts";
 import { withoutTag } from "../images/image-job.ts";
 import { findLosses, lossesOfRemoval } from "../inventory/data-loss.ts";
 import { keepClaims } from "../inventory/keep-claims.ts";
@@ -23,6 +23,7 @@ import type { Target } from "../targets.ts";
 import { type CheckedStack, checkStack } from "./check-stack.ts";
 import { openHostSteps } from "./host-steps.ts";
 import { type ImportFile, createImportFile, withProgramInputs } from "./import-file.ts";
+import { prepareDataDeletion } from "./data-deletion.ts";
 import { refuseProtectedRemovals } from "./protected-resources.ts";
 import {
   expectSuccess,
@@ -66,8 +67,8 @@ export interface Pulumi {
   up(targets?: readonly Target[], hooks?: Partial<UpOptions>): Promise<Outputs>;
   preview(json: boolean, targets?: readonly Target[], expectsNoChange?: boolean): Promise<void>;
   outputs(showsSecrets: boolean): Promise<Readonly<Record<string, unknown>>>;
-  /** Deletes everything that is not protected. */
-  down(guard?: RemovalGuard): Promise<void>;
+  /** Deletes everything that is not protected; with `withData`, the stack's retained data too. */
+  down(guard?: RemovalGuard, withData?: ConfirmDeletion): Promise<void>;
   /**
    * Makes the next `up` rerun the named control plane steps, which the state records as done.
    *
@@ -109,8 +110,8 @@ export async function openPulumi(options: PulumiSettings): Promise<Pulumi> {
         close();
       }
     },
-    down: async (guard) => {
-      const lines = await prepareDestroy(onStack, settings, guard);
+    down: async (guard, withData) => {
+      const lines = await prepareDestroy(onStack, settings, guard, withData);
       await show(onStack, ["destroy", "--yes", "--skip-preview", "--exclude-protected"]);
       for (const line of lines) settings.log(line);
     },
@@ -325,7 +326,12 @@ const withAccess = (exported: string, { writtenAccess }: PulumiSettings): object
   writtenAccess && withClusterAccess(exported, writtenAccess);
 
 /** @returns the lines that say how to delete what is kept */
-async function prepareDestroy(onStack: OnStack, settings: PulumiSettings, guard?: RemovalGuard): Promise<string[]> {
+async function prepareDestroy(
+  onStack: OnStack,
+  settings: PulumiSettings,
+  guard?: RemovalGuard,
+  withData?: ConfirmDeletion,
+): Promise<string[]> {
   const { writtenAccess } = settings;
   const exported = await exportWorkingState(onStack, settings);
   const state = readPulumiState(exported);
@@ -337,12 +343,22 @@ async function prepareDestroy(onStack: OnStack, settings: PulumiSettings, guard?
   const mayBeGone =
     access === undefined || removed.length === 0 || process.env["PULUMI_K8S_DELETE_UNREACHABLE"] === "true";
   await guard?.(mayBeGone ? undefined : await openCluster(await settings.session(), access));
+  const updated = isSame ? withAccess(exported, settings) : undefined;
+  if (withData !== undefined) {
+    await prepareDataDeletion(
+      onStack,
+      settings,
+      updated === undefined ? exported : JSON.stringify(updated),
+      access,
+      withData,
+    );
+    return [];
+  }
   await confirmLosses("down", settings, lossesOfDown(parseState(exported).resources), async () =>
     access === undefined || removed.length === 0
       ? []
       : lossesOfRemoval(await openCluster(await settings.session(), access), removed),
   );
-  const updated = isSame ? withAccess(exported, settings) : undefined;
   if (updated !== undefined) await importState(onStack, updated, settings);
   const kept = stateEntries(exported).filter(({ keep }) => keep !== undefined);
   // The state can have the content of a kubeconfig, which must not be printed.

@@ -2,7 +2,7 @@ import { checkedVariable } from "../../config/runner.ts";
 import { serviceState, stopService } from "../../local/background-service.ts";
 import { dockerHost } from "../../local/tools.ts";
 import { expectedClusterId } from "../../program/cluster/cluster-identity.ts";
-import type { Engine, Outputs, RemovalGuard, UpOptions } from "../engine.ts";
+import type { ConfirmDeletion, Engine, Outputs, RemovalGuard, UpOptions } from "../engine.ts";
 import { stackAccess } from "../kubernetes/cluster-access.ts";
 import type { Stack } from "../stack-file/load-stack.ts";
 import type { Target } from "../targets.ts";
@@ -47,9 +47,9 @@ export class PulumiEngine implements Engine {
     return (await this.#open({ readOnly: true })).outputs(showsSecrets);
   }
 
-  async down(guard?: RemovalGuard): Promise<void> {
+  async down(guard?: RemovalGuard, withData?: ConfirmDeletion): Promise<void> {
     const cli = await this.#open({ env: await this.#dockerEnv() });
-    await cli.down(guard);
+    await cli.down(guard, withData);
   }
 
   /** For changes of the CLI's state, which run neither the program nor a provider. */

@@ -128,8 +128,8 @@ export async function openEngine(
       else if (options.engine === "direct" && options.targets === undefined) await unmark();
       return result;
     },
-    down: async (guard) => {
-      await engine.down(guard);
+    down: async (...args) => {
+      await engine.down(...args);
       if (choice.engine === "cli" || options.engine === "direct") await unmark().catch(ignoreOutage);
     },
   };

@@ -10,6 +10,7 @@ import type { Workspace } from "../../../src/system/files.ts";
 import { parse } from "yaml";
 import type { PushedImage } from "../../../src/engine/images/image.ts";
 import { type DataLoss, lossLines } from "../../../src/engine/inventory/data-loss.ts";
+import type { DeletionSummary } from "../../../src/engine/inventory/delete-data.ts";
 import { createImportFile, withProgramInputs } from "../../../src/engine/pulumi-cli/import-file.ts";
 import { openPulumi } from "../../../src/engine/pulumi-cli/pulumi-cli.ts";
 import { backendAddress, fileBackendUrl } from "../../../src/program/project/backend.ts";
@@ -695,6 +696,25 @@ kubectl "$@" <<<"$input"`,
       expect(calls().filter((call) => /^(up|destroy) /.test(call))).toEqual([]);
     },
   );
+
+  test("down with data deletes the stack's protected claims once confirmed, and protects those of others", async () => {
+    const foreign = inApps("PersistentVolumeClaim", "foreign", { spec: { volumeName: "foreign" } });
+    const live = [claim("own"), { ...foreign, metadata: { ...foreign.metadata, labels: { "quorum.dev/stack": "b" } } }];
+    const state = stateWith([claim("own"), { protect: true, retainOnDelete: true }], foreign);
+    const { cli, cluster, calls, read } = await openOn({ exports: [state, state], live });
+    const claims = () => cluster.objects.filter(({ kind }) => kind === "PersistentVolumeClaim");
+    const decline = ({ losses }: DeletionSummary) => Promise.reject(new Error(lossLines(losses).join()));
+    expect(await failureOf(() => cli.down(undefined, decline))).toBe("  v1 PersistentVolumeClaim apps/own: a volume");
+    expect([claims().length, calls().filter((call) => /^(destroy|stack import) /.test(call))]).toEqual([2, []]);
+    await cli.down(undefined, () => Promise.resolve());
+    expect(claims()).toMatchObject([{ metadata: { name: "foreign" } }]);
+    const { deployment } = JSON.parse(read("new-state")) as { deployment: { resources: object[] } };
+    expect(deployment.resources.slice(-2)).toMatchObject([
+      { protect: false, retainOnDelete: false },
+      { protect: true },
+    ]);
+    expect(calls().at(-1)).toMatch(/^destroy /);
+  });
 
   test.each([
     { retainOnDelete: true, effect: "keep them with their data" },

@@ -72,3 +72,19 @@ test("a new volume continues these backups, and the message names the key that e
   expect(await shop.run("backup", "run", "db/data")).toMatch(/saved a dump of the database$/m);
   expect(await shop.run("backup", "list", "db/data")).toContain("previous-volume");
 });
+
+test("down --delete-data deletes a retained database with its volume and its secrets, and leaves the backups", async () => {
+  const storage = { provisioner: "existing", className: "local-path", retain: true };
+  shop.sections = { ...shop.sections, storage };
+  await up();
+  const volume = await kubectl(["get", "pvc/db-data", "-n", shop.stack.apps, "-o", "jsonpath={.spec.volumeName}"]);
+  // A server's volumes have this policy, but not those of the local cluster.
+  await kubectl(["patch", "pv", volume, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}']);
+  const asked = await shop.try("down", "--delete-data");
+  expect(asked.code).toBe(1);
+  expect(asked.stdout).toMatch(/claim db-data [^]*what remains:\n {2}the backups/);
+  expect(await shop.run("down", "--delete-data", "--yes")).toMatch(/deleted, 0 kept/);
+  expect(await kubectl(["get", "pv", volume, "--ignore-not-found", "-o", "name"])).toBe("");
+  expect(await kubectl(["get", "namespaces", "-l", `quorum.dev/stack=${shop.stack.name}`, "-o", "name"])).toBe("");
+  expect(await up()).toContain("BACKUPS EXIST");
+});
