@@ -268,7 +268,7 @@ memory:
       services: { broker: { image: "apache/kafka:4.1.0", volumes: ["data:/var/lib/kafka/data"] } },
       volumes: { data: null },
     }
-  stack: { services: { broker: { resources: { memoryLimitMiB: 1536 } } } }
+  stack: { services: { broker: { resources: { limits: { memory: 1536Mi } } } } }
 
 ends-by-itself: # restart does not say whether it ends
   compose:

@@ -243,7 +243,7 @@ it("uses the checkout's local cluster and registry, and reports it", async () =>
   expect(written()).toMatchObject({
     "quorum:controlPlane": { mode: "existing", context: "admin@dev", kubeconfig },
     "quorum:images": { registry, mirror: registry, digests: "allowed" },
-    "quorum:services": { app: { resources: { cpuMillis: 20 } } },
+    "quorum:services": { app: { resources: { requests: { cpu: "20m" } } } },
     "quorum:monitoring": { prometheus: { memoryMiB: 256, storageGiB: 2 }, dashboards: { enabled: true } },
     "quorum:namespaces": { apps: stack },
   });

@@ -73,7 +73,9 @@ it.each([
 ])("with %s no further port is open, and a comment suggests %j", (text, expected) => {
   const { ports, said } = converted({ env_file: ".env" }, { ".env": text });
   expect(ports).toEqual([]);
-  expect([...said.matchAll(/ADDRESS\/32, port: (\w+)/g)].map(([, port]) => Number(port))).toEqual(expected);
+  expect([...said.matchAll(/add to outbound: \{ subnet: \S+ port: (\w+)/g)].map(([, port]) => Number(port))).toEqual(
+    expected,
+  );
   expect(said).not.toMatch(/example\.org|203\.0/);
 });
 
@@ -116,9 +118,9 @@ it("a missing directory of certificates is named", () => {
 
 it("an empty directory that another service fills is shared with its reader", () => {
   const renewal = { image: "example/renewal", volumes: ["./ssl:/certificates"] };
-  const { sections, said } = converted({ volumes: ["./ssl:/etc/nginx/ssl:ro"] }, {}, { renewal });
+  const { sections } = converted({ volumes: ["./ssl:/etc/nginx/ssl:ro"] }, {}, { renewal });
   expect(JSON.stringify(valueAt(sections, ["services", "web", "volumes"]))).toContain('"mountPath":"/etc/nginx/ssl"');
-  expect(said).toContain("ssl is shared by web, renewal");
+  expect(JSON.stringify(valueAt(sections, ["services", "renewal", "volumes"]))).toContain('"claimName":"web-ssl"');
 });
 
 it.each([
@@ -135,7 +137,7 @@ it("a heap in .env sets the memory limit, also next to a password", () => {
       "JAVA_OPTS=-Xmx6g -XX:G1MixedGCCountTarget=8\nWEBHOOK_URL=https://example.org/\nMORE=-Xmx8g ?password=hunter22",
   };
   expect(valueAt(converted({ env_file: ".env" }, files).sections, ["services", "web"])).toMatchObject({
-    resources: { memoryLimitMiB: 12_288 },
+    resources: { limits: { memory: "12Gi" } },
   });
 });
 

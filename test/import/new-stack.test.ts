@@ -183,18 +183,13 @@ services:
 });
 
 it.each([
-  ["kind-shop", undefined],
-  ["prod", "ReadWriteMany"],
-])("a shared volume gets an access mode that suits the cluster %s", (context, accessMode) => {
-  const volumes = { media: { mountPath: "/media", storageGiB: 10, accessMode: "ReadWriteMany" } };
-  const { services } = withCluster({ services: { web: { image: "x", volumes } } }, { context, registry: "r" }) as {
-    services?: { web: { volumes: { media: object } } };
-  };
-  expect(services?.web.volumes.media).toEqual({
-    mountPath: "/media",
-    storageGiB: 10,
-    ...(accessMode && { accessMode }),
-  });
+  [undefined, "20m"],
+  ["100m", "20m"],
+  ["500m", "500m"],
+])("on the local cluster, the CPU request %s becomes %s, and the other resources stay", (cpu, expected) => {
+  const resources = (cpu?: string) => ({ requests: { cpu, memory: "128Mi" }, limits: { memory: "4Gi" } });
+  const sections = withCluster({ services: { web: { resources: resources(cpu) } } }, { context: "x", isLocal: true });
+  expect(sections["services"]).toEqual({ web: { resources: resources(expected) } });
 });
 
 describe("third-party images", () => {

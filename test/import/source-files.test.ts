@@ -66,17 +66,17 @@ it.each([[[]], [""], [[""]]])("the entrypoint %j removes that of the image", (en
 });
 
 it.each([
-  ["CMD ./start", {}, 4096],
-  ["CMD ./start", { mem_limit: "1g" }, 1024],
-  ["CMD ./start", { mem_reservation: "6g" }, 6144],
+  ["CMD ./start", {}, "4Gi"],
+  ["CMD ./start", { mem_limit: "1g" }, "1Gi"],
+  ["CMD ./start", { mem_reservation: "6g" }, "6Gi"],
   ["FROM nginx:1.29", {}, undefined],
-  ["ENV OPTS=-Xmx8g", {}, 12_288],
-  ["ENV OPTS=-Xmx8g", { environment: { OPTS: "-Xmx4g" } }, 6144],
-  ["CMD java -Xmx8g Main", {}, 12_288],
-  ["CMD java -Xmx8g Main", { command: "tidy" }, 4096],
+  ["ENV OPTS=-Xmx8g", {}, "12Gi"],
+  ["ENV OPTS=-Xmx8g", { environment: { OPTS: "-Xmx4g" } }, "6Gi"],
+  ["CMD java -Xmx8g Main", {}, "12Gi"],
+  ["CMD java -Xmx8g Main", { command: "tidy" }, "4Gi"],
 ])("%s with %j gives the memory limit %s", (instruction, keys, limit) => {
   const { sections } = withServices({ web: { build: ".", ...keys } }, { Dockerfile: Dockerfile + instruction });
-  expect(valueAt(sections, ["services", "web", "resources", "memoryLimitMiB"])).toBe(limit);
+  expect(valueAt(sections, ["services", "web", "resources", "limits", "memory"])).toBe(limit);
 });
 
 it.each(["", "shop"])("MongoDB only gets a password with a user: %j", (user) => {

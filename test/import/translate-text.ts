@@ -15,4 +15,4 @@ export function translateText(text: string, files: Files = {}, options: Importin
 }
 
 /** Those of a service that is built from the user's code. */
-export const resources = { memoryMiB: 128, memoryLimitMiB: 4096 };
+export const resources = { requests: { memory: "128Mi" }, limits: { memory: "4Gi" } };

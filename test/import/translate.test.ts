@@ -113,7 +113,7 @@ it("a job has the same access as in Compose, and a migration is not retried", ()
       env: { HOME: "/tmp" },
       writable: ["/"],
       before: ["web"],
-      resources: { memoryLimitMiB: 1024 },
+      resources: { requests: { memory: "128Mi" }, limits: { memory: "1Gi" } },
     },
   });
 });
@@ -231,7 +231,10 @@ describe("a service is reachable", () => {
 `);
     expect(services).toEqual({
       chat: { image: "mattermost/mattermost-team-edition:10.5", expose: { port: 80 } },
-      broker: { image: "apache/kafka:4.1.0", resources: { memoryMiB: 128, memoryLimitMiB: 1536 } },
+      broker: {
+        image: "apache/kafka:4.1.0",
+        resources: { requests: { memory: "128Mi" }, limits: { memory: "1536Mi" } },
+      },
     });
   });
 
@@ -382,10 +385,13 @@ it.each([
   ["user: '0'", { user: "root", podSecurity: "baseline" }],
   ["user: 1000:0", { user: "1000:0" }],
   ["tmpfs: [/run, /var/cache:size=1m]", { writable: ["/", "/run", "/var/cache"] }],
-  ["mem_limit: 1.5g\ncpus: 2", { resources: { cpuLimitMillis: 2000, memoryMiB: 128, memoryLimitMiB: 1536 } }],
+  [
+    "mem_limit: 1.5g\ncpus: 2",
+    { resources: { requests: { cpu: "100m", memory: "128Mi" }, limits: { cpu: "2", memory: "1536Mi" } } },
+  ],
   [
     "environment: [JAVA_OPTS=-Xms1g -Xmx4g]",
-    { env: { JAVA_OPTS: "-Xms1g -Xmx4g" }, resources: { memoryMiB: 128, memoryLimitMiB: 6144 } },
+    { env: { JAVA_OPTS: "-Xms1g -Xmx4g" }, resources: { requests: { memory: "128Mi" }, limits: { memory: "6Gi" } } },
   ],
   ["stop_grace_period: 1m30s", { gracePeriodSeconds: 90 }],
   [

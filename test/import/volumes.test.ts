@@ -8,14 +8,23 @@ it("a directory that several services mount becomes one volume", () => {
   web: { image: "x/web:1", ports: [80], volumes: ["./media:/srv/media"] }
   worker: { image: "x/web:1", ports: [80], volumes: ["./media/:/media", "media:/old"] }
 `);
-  const [accessMode, persistentVolumeClaim] = ["ReadWriteMany", { claimName: "web-media" }];
+  const persistentVolumeClaim = { claimName: "web-media" };
   expect(services).toMatchObject({
-    web: { volumes: { media: { mountPath: "/srv/media", storageGiB, accessMode } } },
+    web: { volumes: { media: { mountPath: "/srv/media", storageGiB } } },
     worker: {
       volumes: { media: { mountPath: "/media", persistentVolumeClaim }, "media-2": { mountPath: "/old", storageGiB } },
     },
   });
-  expect(remarks).toEqual([expect.stringMatching(/^media is shared by web, worker; .*ReadWriteMany/)]);
+  expect([JSON.stringify(services), remarks]).toEqual([expect.not.stringContaining("accessMode"), []]);
+});
+
+it("a shared volume needs ReadWriteMany if its own service has several replicas", () => {
+  const { services, remarks } = translateText(`services:
+  web: { image: "x/web:1", ports: [80], scale: 2, volumes: ["./media:/media"] }
+  worker: { image: "x/web:1", ports: [80], volumes: ["./media:/media"] }
+`);
+  expect(services).toMatchObject({ web: { volumes: { media: { accessMode: "ReadWriteMany" } } } });
+  expect(remarks).toEqual([expect.stringMatching(/^its replicas share media, .*ReadWriteMany/)]);
 });
 
 it("volumes are named after their mount paths", () => {

@@ -69,7 +69,7 @@ export async function stillNeeded(stack: Stack, extension: Extension, own: OwnSe
     ),
     ...line(
       small,
-      (names) => `resources: the CPU requests of ${names} are for the local cluster; set resources.cpuMillis`,
+      (names) => `resources: the CPU requests of ${names} are for the local cluster; set resources.requests.cpu`,
     ),
     ...(config.delivery.source?.repository === undefined
       ? []

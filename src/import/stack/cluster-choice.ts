@@ -1,10 +1,10 @@
 import { isToolContext } from "../../local/tool-clusters.ts";
 import { mapOf, mapValues, withoutEmptyFields } from "../../plan/util/index.ts";
 import type { Domain } from "./domains.ts";
-import { withOwnDisk, withSmallRequests } from "./own-disk.ts";
 import { serverIngress } from "./servers.ts";
 import type { Offer } from "../../plan/platform/index.ts";
 import { tenantSections } from "./tenant-sections.ts";
+import { withSmallRequests } from "./workloads.ts";
 
 export interface ClusterChoice {
   /** The kubeconfig context. */
@@ -31,8 +31,6 @@ export interface ClusterChoice {
   readonly hasPrometheus?: boolean | undefined;
   /** Whether it is this machine's local cluster, which has few CPUs. @default false */
   readonly isLocal?: boolean | undefined;
-  /** Whether the cluster has exactly one node. @default false */
-  readonly hasOneNode?: boolean | undefined;
   /** Platforms of its nodes. @default unknown */
   readonly platforms?: readonly string[] | undefined;
   /** Prefix of the namespaces, if the default ones already exist. */
@@ -46,8 +44,7 @@ export function withCluster(sections: Readonly<Record<string, unknown>>, choice:
   if (choice.offer !== undefined) return asTenant(sections, choice, choice.offer);
   if (isOnServers(choice)) return withServers(sections, choice);
   const { context, kubeconfig, mirror, isLocal = false, apart } = choice;
-  const { images, ...others } =
-    isLocal || choice.hasOneNode === true || isToolContext(context) ? withOwnDisk(sections) : sections;
+  const { images, ...others } = sections;
   const isBuilding = "builds" in mapOf(images);
   const monitoring =
     choice.controlPlane === undefined
@@ -71,7 +68,7 @@ export function withCluster(sections: Readonly<Record<string, unknown>>, choice:
 
 function asTenant(sections: Readonly<Record<string, unknown>>, choice: ClusterChoice, offer: Offer): PlacedSections {
   const { context, kubeconfig, login, registry, apart } = choice;
-  const { images, ...others } = login !== undefined || choice.hasOneNode === true ? withOwnDisk(sections) : sections;
+  const { images, ...others } = sections;
   const section = { ...withoutEmptyFields({ registry }), ...withPlatform(mapOf(images), choice) };
   return {
     controlPlane: withoutEmptyFields({ mode: "existing", context, kubeconfig, ...login }),
@@ -87,7 +84,7 @@ function withServers(
   sections: Readonly<Record<string, unknown>>,
   { controlPlane, registry }: ClusterChoice,
 ): PlacedSections {
-  const { images, ...others } = withOwnDisk(sections);
+  const { images, ...others } = sections;
   const section = { ...withoutEmptyFields({ registry }), ...mapOf(images) };
   const servers = Object.keys(mapOf(mapOf(controlPlane)["hosts"])).length;
   return {

@@ -12,7 +12,6 @@ import { offerPath, parseOffer } from "../../program/cluster/read-offer.ts";
 interface ClusterCapabilities {
   /** Platforms of the nodes, such as linux/amd64; empty if unknown. */
   readonly platforms: readonly string[];
-  readonly hasOneNode: boolean;
   /** Whether it has a Prometheus that can monitor the stack. */
   readonly hasPrometheus: boolean;
 }
@@ -32,18 +31,13 @@ export async function clusterFacts(
   cluster: ClusterChoice,
 ): Promise<ClusterCapabilities & Pick<ClusterChoice, "apart" | "offer">> {
   if (cluster.controlPlane !== undefined)
-    return {
-      platforms: cluster.platforms ?? [machinePlatform],
-      hasOneNode: cluster.isLocal === true,
-      hasPrometheus: false,
-    };
+    return { platforms: cluster.platforms ?? [machinePlatform], hasPrometheus: false };
   // Each project has a stack dev, so its name is part of the namespace.
   const apart = (): string => {
     const { name } = readProjectFile(workspace);
     return labelOf(name === "quorum" ? stack : `${String(name)}-${stack}`, 52);
   };
-  if (cluster.login !== undefined)
-    return { platforms: cluster.platforms ?? [], hasOneNode: false, hasPrometheus: false, apart: apart() };
+  if (cluster.login !== undefined) return { platforms: cluster.platforms ?? [], hasPrometheus: false, apart: apart() };
   const [isShared, capabilities, offer] = await Promise.all([
     hasNamespaces(cluster),
     clusterCapabilities(cluster),
@@ -70,7 +64,6 @@ async function clusterCapabilities(cluster: ClusterChoice): Promise<ClusterCapab
   });
   return {
     platforms: [...new Set(platforms)],
-    hasOneNode: nodes.length === 1,
     // `inspect` reports any problems of an existing Prometheus.
     hasPrometheus: attempt(() => existingPrometheus(prometheuses, () => undefined)) !== undefined,
   };

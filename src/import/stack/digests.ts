@@ -1,5 +1,5 @@
 import { parseImage } from "../../plan/images/index.ts";
-import { mapWorkloads } from "./own-disk.ts";
+import { mapWorkloads } from "./workloads.ts";
 
 type Sections = Readonly<Record<string, unknown>>;
 type Workloads = Readonly<Record<string, { readonly image?: string }>>;

@@ -1,13 +1,15 @@
+import { planResources } from "../../plan/services/index.ts";
 import { withoutEmptyFields } from "../../plan/util/index.ts";
 import { isTypedMap, type Typed, type TypedMap } from "../compose/compose-file.ts";
 
 const at = (value: Typed | undefined, ...path: string[]): Typed | undefined =>
   path.reduce<Typed | undefined>((part, key) => (isTypedMap(part) ? part[key] : undefined), value);
 
-/** A stack's default memory limit, 1 GiB, which applies if Compose sets none. */
+/** A service's default memory limit, 1 GiB, which applies if Compose sets none. That of a job is lower, so a job gets this one in writing. */
 const defaultLimitMiB = 1024;
 /** Memory per unit of heap, including the overhead of Java and Node. */
 const perHeap = 1.5;
+const defaults = planResources();
 
 /**
  * CPU and memory from `deploy.resources` or the older keys; else memory from the heap size in the service's command or environment, and from
@@ -15,8 +17,9 @@ const perHeap = 1.5;
  */
 export function resourcesOf(
   keys: TypedMap,
-  strings: readonly string[] = [],
-  imageMemoryMiB = 0,
+  strings: readonly string[],
+  imageMemoryMiB: number,
+  isJob: boolean,
 ): Record<string, unknown> {
   const limits = at(keys, "deploy", "resources", "limits");
   const set = at(keys, "deploy", "resources", "reservations");
@@ -30,12 +33,22 @@ export function resourcesOf(
   const memoryLimit =
     memoryMiB(at(limits, "memory")) ??
     memoryMiB(keys["mem_limit"]) ??
-    (needed > defaultLimitMiB ? Math.max(needed, request ?? 0) : undefined);
+    (needed > defaultLimitMiB || isJob ? Math.max(needed, defaultLimitMiB, request ?? 0) : undefined);
+  // A limit without a request would be reserved in full, which Docker does not do.
   return withoutEmptyFields({
-    cpuMillis: cpuMillis(at(set, "cpus")),
-    cpuLimitMillis: cpuLimit,
-    memoryMiB: request ?? (memoryLimit && Math.min(memoryLimit, 128)),
-    memoryLimitMiB: memoryLimit,
+    requests: quantities(
+      cpuMillis(at(set, "cpus")) ?? (cpuLimit && Math.min(cpuLimit, defaults.cpuMillis)),
+      request ?? (memoryLimit && Math.min(memoryLimit, defaults.memoryMiB)),
+    ),
+    limits: quantities(cpuLimit, memoryLimit),
+  });
+}
+
+/** Millicores and MiB as the quantities of Kubernetes. */
+function quantities(cpu: number | undefined, memory: number | undefined): Record<string, unknown> {
+  return withoutEmptyFields({
+    cpu: cpu && (cpu % 1000 === 0 ? String(cpu / 1000) : `${cpu}m`),
+    memory: memory && (memory % 1024 === 0 ? `${memory / 1024}Gi` : `${memory}Mi`),
   });
 }
 

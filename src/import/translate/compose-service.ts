@@ -29,8 +29,6 @@ export interface TranslatedService {
 }
 
 const unset = { secure: "unset" };
-/** Memory limit of an unknown image. For jobs the stack has no such default. */
-const foreignMemoryMiB = 1024;
 /** Memory limit of the user's own code, which has none in Docker, and whose needs no file shows. Known web servers need less. */
 const ownMemoryMiB = 4096;
 /** Retries of a job whose database is still being created: with backoff they take about five minutes. */
@@ -102,7 +100,6 @@ export function translateService(service: Service, app: App): TranslatedService 
     publicImageFacts(publicImage(keys, app.files)).memoryMiB ?? 0,
     isOpenEnded ? ownMemoryMiB : 0,
   );
-  const resources = resourcesOf(keys, settings, needed);
   // Ruby rejects an empty directory as /tmp, as everyone can write to it and it lacks the sticky bit.
   const isRuby = "RUBY_VERSION" in variablesOf(service.image?.config.Env);
   for (const { destination, isAppended } of service.image?.built?.copies ?? [])
@@ -141,7 +138,7 @@ export function translateService(service: Service, app: App): TranslatedService 
     after: isJob ? [] : servicesBefore(service, app),
     // A job with `before` starts once the services that it calls are ready, and must not be repeated.
     backoffLimit: isJob && before.length === 0 && calls.length > 0 ? patientRetries : undefined,
-    resources: { ...(isJob && { memoryLimitMiB: foreignMemoryMiB }), ...resources },
+    resources: resourcesOf(keys, settings, needed, isJob),
     calls,
     outbound: outboundOf(service, app),
     ...ownFieldsOf(

@@ -1,7 +1,7 @@
 import { join } from "node:path/posix";
 import type { Typed } from "../compose/compose-file.ts";
 import { isNamed, isWithin, type Mount } from "../compose/mounts.ts";
-import { conditionOf, waitingFor } from "../compose/services.ts";
+import { conditionOf, replicasOf, waitingFor } from "../compose/services.ts";
 import type { Service } from "../images/built-image.ts";
 import { labelOf } from "../project/label-names.ts";
 import type { ProjectFiles } from "../project/project-files.ts";
@@ -86,21 +86,26 @@ export function claimsOf(all: readonly Data[]): SharedVolume[] {
   });
 }
 
+/** A pod affinity keeps the services that share a claim on one node. That is not enough for several replicas of the claim's own service. */
+function needsManyWriters([first, ...others]: readonly Data[]): boolean {
+  const isShared = others.some(({ service }) => service !== first?.service);
+  return isShared && (replicasOf(first?.service.keys ?? {}) ?? 1) > 1;
+}
+
 export function reportClaim({ name, users }: SharedVolume, { report }: VolumeContext): void {
   const [first] = users;
   if (first === undefined) return;
   const { service, mount } = first;
-  const others = new Set(users.map((user) => user.service.name));
   if (mount.nfsOptions !== undefined && mount.nfsOptions.length > 0)
     report(
       service.name,
       `{} is mounted without the options ${mount.nfsOptions.join()}; if the server needs them: a PersistentVolume with mountOptions, and its claim`,
       name,
     );
-  if (others.size > 1 && mount.nfs === undefined)
+  if (needsManyWriters(users) && mount.nfs === undefined)
     report(
       service.name,
-      `{} is shared by ${[...others].join(", ")}; with several nodes the cluster needs a StorageClass with ReadWriteMany`,
+      "its replicas share {}, which needs a StorageClass with ReadWriteMany; without one, remove replicas and accessMode",
       name,
     );
 }
@@ -108,18 +113,14 @@ export function reportClaim({ name, users }: SharedVolume, { report }: VolumeCon
 /** A claim as the volumes of one of its users. */
 export function volumesOf({ name, users }: SharedVolume, serviceName: string): [string, StackVolume][] {
   const [first] = users;
-  const isShared = users.some(({ service }) => service !== first?.service);
+  const access = needsManyWriters(users) && { accessMode: "ReadWriteMany" };
   return users
     .filter(({ service }) => service.name === serviceName)
     .map((user, index): [string, StackVolume] => {
       const { target: mountPath, readOnly, nfs } = user.mount;
       if (nfs !== undefined)
         return [index === 0 ? name : `${name}-${index + 1}`, { mountPath, nfs, ...(readOnly && { readOnly }) }];
-      if (user === first)
-        return [
-          name,
-          { mountPath, storageGiB, ...(isShared && { accessMode: "ReadWriteMany" }), ...(readOnly && { readOnly }) },
-        ];
+      if (user === first) return [name, { mountPath, storageGiB, ...access, ...(readOnly && { readOnly }) }];
       const claimName = `${first?.service.label ?? ""}-${name}`;
       const fields = { mountPath, persistentVolumeClaim: { claimName }, ...(readOnly && { readOnly }) };
       return [index === 0 ? name : `${name}-${index + 1}`, fields];

@@ -99,7 +99,7 @@ test("a Compose app and one server become a stack file", async () => {
           port: 3000
           env: { PGHOST: db }
           user: "1000"
-          resources: { memoryMiB: 128, memoryLimitMiB: 4096 }
+          resources: { requests: { memory: 128Mi }, limits: { memory: 4Gi } }
           calls: [db]
           ingress: { hostname: shop.example.com, tls: { issuer: letsencrypt } }
         # TODO: unlike in Docker, it cannot connect to the internet;
@@ -111,7 +111,7 @@ test("a Compose app and one server become a stack file", async () => {
           args: [node, worker.js]
           env: { PGHOST: db }
           user: "1000"
-          resources: { memoryMiB: 128, memoryLimitMiB: 4096 }
+          resources: { requests: { memory: 128Mi }, limits: { memory: 4Gi } }
           calls: [web, db]
         # TODO: the value of POSTGRES_PASSWORD is committed, so it is no secret;
         #   replace it, and its copies in clients, in one step: npx quorum secret set --env-file FILE

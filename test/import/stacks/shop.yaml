@@ -1,8 +1,6 @@
 config:
   quorum:images: { builds: { web: { context: ".", args: { NODE_VERSION: "24" }, target: production } } }
   quorum:services:
-    # TODO: media is shared by proxy, web;
-    #   with several nodes the cluster needs a StorageClass with ReadWriteMany
     # TODO: unlike in Docker, it cannot connect to the internet;
     #   if it needs to: outbound: [{ subnet: 0.0.0.0/0, port: 443 }]
     proxy:
@@ -10,7 +8,7 @@ config:
       servicePort: 80
       expose: { port: 8080 }
       config: { /etc/nginx/conf.d/default.conf: { file: nginx/default.conf } }
-      volumes: { media: { mountPath: /srv/media, storageGiB: 10, accessMode: ReadWriteMany, readOnly: true } }
+      volumes: { media: { mountPath: /srv/media, storageGiB: 10, readOnly: true } }
       calls: [web]
     # TODO: what the app writes to /app is lost with its pod, unlike in Compose;
     #   for uploads or SQLite, add: volumes: { data: { mountPath: DIRECTORY, storageGiB: 10 } }
@@ -38,7 +36,7 @@ config:
         files: { /app/.env: { secure: unset } }
       volumes: { media: { mountPath: /srv/media, persistentVolumeClaim: { claimName: proxy-media } } }
       after: [db]
-      resources: { memoryMiB: 128, memoryLimitMiB: 4096 }
+      resources: { requests: { memory: 128Mi }, limits: { memory: 4Gi } }
       calls: [proxy, db, cache]
       outbound:
         - { subnet: 0.0.0.0/0, port: 80, reason: as in Docker }
@@ -50,7 +48,7 @@ config:
       env: { DATABASE_URL: postgres://shop:$(DB_PASSWORD)@db:5432/shop }
       secrets: { env: { LOG_LEVEL: { secure: unset }, DB_PASSWORD: { secure: unset } } }
       after: [db, cache]
-      resources: { cpuLimitMillis: 500, memoryMiB: 128, memoryLimitMiB: 512 }
+      resources: { requests: { cpu: 100m, memory: 128Mi }, limits: { cpu: 500m, memory: 512Mi } }
       calls: [proxy, web, db, cache]
       outbound:
         - { subnet: 0.0.0.0/0, port: 80, reason: as in Docker }
@@ -72,7 +70,7 @@ config:
       secrets: { env: { LOG_LEVEL: { secure: unset }, DB_PASSWORD: { secure: unset } } }
       writable: [/]
       before: [web]
-      resources: { memoryLimitMiB: 4096, memoryMiB: 128 }
+      resources: { requests: { memory: 128Mi }, limits: { memory: 4Gi } }
       calls: [db, cache]
       outbound:
         - { subnet: 0.0.0.0/0, port: 80, reason: as in Docker }

@@ -30,7 +30,12 @@ export function neighbors({ shop, blog }: { shop: SmallShop; blog: Blog }): void
 
   test("a blog that fits the server, but not beside the shop, is refused", async () => {
     expect(
-      await withChange(blog, "prod", { "services/web/resources/memoryMiB": 2000 }, "! npx quorum up --stack prod"),
+      await withChange(
+        blog,
+        "prod",
+        { "services/web/resources/requests/memory": "2000Mi" },
+        "! npx quorum up --stack prod",
+      ),
     ).toContain("beside those of other stacks");
   });
 
