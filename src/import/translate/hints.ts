@@ -1,3 +1,4 @@
+import { isIP } from "node:net";
 import { basename, dirname, join } from "node:path/posix";
 import { envFilesOf } from "../compose/compose-environment.ts";
 import type { TypedMap } from "../compose/compose-file.ts";
@@ -74,12 +75,15 @@ function reportAddresses({ name, keys }: Service, { services, environments, port
         if (scheme !== undefined || isHost)
           report(name, "{} has a host that is no service of the stack; add one, or set another", variable);
       } else if (![80, 443].includes(port ?? (/^(http|ws)/.test(scheme ?? "") ? 80 : 0)))
-        report(
-          name,
-          `{} has a server outside the stack; to allow it, add to outbound: { subnet: ADDRESS/32, port: ${port ?? "PORT"} }`,
-          variable,
-        );
+        report(name, `{} has a server outside the stack; ${outboundAdvice(host, port)}`, variable);
     }
+}
+
+/** The addresses behind a hostname can change at any time, and a rule for today's would then block the server. */
+function outboundAdvice(host: string, port: number | "PORT" = "PORT"): string {
+  return isIP(host) === 0
+    ? `to allow it, add to outbound: { subnet: 0.0.0.0/0, port: ${port}, reason: its addresses can change }; if its provider publishes a subnet, use that instead`
+    : `to allow it, add to outbound: { subnet: ADDRESS/32, port: ${port} }`;
 }
 
 const exampleWord = /^(example|sample|template|dist|default)$/;

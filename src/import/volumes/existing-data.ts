@@ -127,7 +127,7 @@ export function reportData(
     const fill = `npx quorum fill --stack ${stack} ${label}/${volume}${below}`;
     const say = (text: string): void => report(name, `the volume ${volume} starts empty; ${text}`);
     if (!isPlaced && destinationOf(target, data) === undefined)
-      say(`PostgreSQL needs a dump of ${what}: docs/apps/your-app.md`);
+      say(`PostgreSQL needs a dump of ${what}: docs/apps/dumps.md`);
     else if (typeof from === "string" && files.names(from) === undefined)
       say(`if Compose runs on another machine, run there: ${fill} DIRECTORY`);
     else if (typeof from === "string") say(`to copy its data: ${fill} ${pathOf(from, directory)}`);
