@@ -34,6 +34,7 @@ interface Scene {
   readonly events?: readonly Fields[];
   readonly egress?: readonly Fields[];
   readonly secret?: string | Error;
+  readonly secretKey?: string;
 }
 
 const serviceOf = (name: string, namespace: string, address: string, port: number) =>
@@ -86,7 +87,9 @@ async function linesOf(scene: Scene): Promise<string> {
   const get = (): Promise<KubeObject[]> =>
     secret instanceof Error
       ? Promise.reject(secret)
-      : Promise.resolve([inApps("Secret", "web-env", { data: { KEY: Buffer.from(secret).toString("base64") } })]);
+      : Promise.resolve([
+          inApps("Secret", "web-env", { data: { [scene.secretKey ?? "KEY"]: Buffer.from(secret).toString("base64") } }),
+        ]);
   const evidence = new Evidence({ call, get } as unknown as Kubectl);
   const found = await diagnose(workload, {
     evidence,
@@ -134,6 +137,15 @@ describe("a crash", () => {
     const log = `url ${secret}\npassword hunter22\n${encodeURIComponent(secret)}\n\x1b[2Jhun\x1b[0mter22\x07`;
     const quoted = (await crash(log, { secret })).split("\n").slice(1);
     expect(quoted).toEqual(["url [secret]", "password [secret]", "[secret]", "[secret]"].map((line) => `  | ${line}`));
+  });
+
+  test.each([
+    ["NODE_ENV", "production", "production"],
+    ["DB_USER", "web_db", "web_db"],
+    ["DB_USER", "AKIASESAME", "[secret]"],
+    ["DB_PASSWORD", "production", "[secret]"],
+  ])("with the secret %s=%s is quoted with %s", async (secretKey, secret, shown) => {
+    expect(await crash(`File /srv/${secret}/app.py`, { secretKey, secret })).toContain(`/srv/${shown}/app.py`);
   });
 
   test("is not quoted if the Secrets cannot be read", async () => {
