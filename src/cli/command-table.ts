@@ -58,6 +58,7 @@ const newStack = [
   "build-stage",
   "profile",
   "env-file",
+  "plain",
 ] as const;
 /** The options that every subcommand of `backup` once accepted, except for those that can be taken for a destination. */
 const backupOptions = [...inCluster, "from", "snapshot", "overwrite", "with-secrets", "replace", "yes"] as const;

@@ -8,6 +8,7 @@ import type { Variables } from "./compose/variables.ts";
 import { requiredBuilds, requiredImages } from "./images/built-image.ts";
 import { dockerBuild, dockerImage, dockerVolumes } from "./images/docker-command.ts";
 import type { readImages } from "./images/read-images.ts";
+import { choosePlain } from "./secrets/plain-variables.ts";
 import { type Ask, choose } from "./sources/choices.ts";
 import type { Source } from "./sources/sources.ts";
 import { type ClusterChoice, isOnServers, isOnThisMachine } from "./stack/cluster-choice.ts";
@@ -26,9 +27,10 @@ export interface ImportRequest {
   readonly cluster: ClusterChoice;
   readonly shell: Variables;
   readonly profiles: readonly string[];
-  /** The values of `--service` and `--build-stage`. */
+  /** The values of `--service`, `--build-stage` and `--plain`. */
   readonly services: readonly string[];
   readonly stages: readonly string[];
+  readonly plain: readonly string[];
   /** Undefined without a terminal. */
   readonly ask: Ask | undefined;
   readonly say: (line: string) => void;
@@ -64,13 +66,13 @@ export async function importApp(given: ImportRequest): Promise<Written> {
 const servesOthers = (stack: string, cluster: ClusterChoice): boolean =>
   /^prod/i.test(stack) || isOnServers(cluster) || (!isDevelopment(stack) && !isOnThisMachine(cluster));
 
-/** The services and stages to deploy, and the variables with the answers for those that have no value. */
+/** The services and stages to deploy, the variables with the answers for those that have no value, and which of them are plain. */
 async function load({ source, ask, ...requested }: ImportRequest): Promise<UserInput> {
-  const { shell, profiles, services, stages } = requested;
+  const { shell, profiles, services, stages, plain } = requested;
   if (source?.kind !== "compose") {
-    if (services.length + stages.length === 0) return {};
+    if (services.length + stages.length + plain.length === 0) return {};
     throw new Error(
-      "--service and --build-stage are for a Compose file or a Dockerfile, but --from has neither; remove them",
+      "--service, --build-stage and --plain are for a Compose file or a Dockerfile, but --from has neither; remove them",
     );
   }
   if (source.note !== undefined) requested.say(source.note);
@@ -82,7 +84,12 @@ async function load({ source, ask, ...requested }: ImportRequest): Promise<UserI
     const value = await ask?.(`Value of ${name}: `);
     if (value) answers[name] = value;
   }
-  return { ...input, shell: { ...shell, ...answers } };
+  const answered = { ...input, shell: { ...shell, ...answers } };
+  if (ask === undefined && plain.length === 0) return answered;
+  return {
+    ...answered,
+    plain: await choosePlain({ ...servicesOf(source, answered), files: source.files }, plain, ask),
+  };
 }
 
 const sampleImage = "nginx:1.29";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { parse } from "yaml";
 import { loadStack, workspace } from "../../src/engine/stack-file/load-stack.ts";
-import { importApp } from "../../src/import/import-app.ts";
+import { importApp, type ImportRequest } from "../../src/import/import-app.ts";
 import { openSource } from "../../src/import/sources/sources.ts";
 import { fakeProgram } from "../support/fake-program.ts";
 import { runProgram } from "../support/run-program.ts";
@@ -13,10 +13,20 @@ import { temporaryWorkspace } from "../support/temporary-files.ts";
 
 type Files = Readonly<Record<string, string>>;
 
+interface Importing extends Partial<Pick<ImportRequest, "plain" | "ask">> {
+  readonly envFile?: string;
+  readonly context?: string;
+}
+
 const Dockerfile = "FROM scratch\nARG NODE_ENV\nUSER 1000\nCOPY . .\n";
 
 /** Imports an app of which Git tracks only the first files. */
-async function imported(name: string, tracked: Files, others: Files, { envFile = "", context = "kind-x" } = {}) {
+async function imported(
+  name: string,
+  tracked: Files,
+  others: Files,
+  { envFile = "", context = "kind-x", plain = [], ask }: Importing = {},
+) {
   for (const program of ["kubectl", "docker"]) fakeProgram(program, "exit 1");
   const { root } = temporaryWorkspace({ ...others, Dockerfile, ...tracked });
   rmSync(join(root, ".quorum"), { recursive: true });
@@ -28,7 +38,7 @@ async function imported(name: string, tracked: Files, others: Files, { envFile =
   onTestFinished(() => files.forEach((file) => rmSync(file, { force: true })));
   const said: string[] = [];
   const { sections } = await importApp({
-    ...{ stack, shell: {}, profiles: [], services: [], stages: [], ask: undefined },
+    ...{ stack, shell: {}, profiles: [], services: [], stages: [], plain, ask },
     source: openSource(root, { root: workspace.root, stack, envFiles: envFile === "" ? [] : [join(root, envFile)] }),
     cluster: { context, registry: "localhost:5001", hasRegistry: true },
     say: (line) => void said.push(line),
@@ -64,7 +74,7 @@ it.each<[string, string, Files, string?]>([
   const { text, secrets, said, config } = await imported(name, tracked, { ".env": env }, { context });
   expect(secrets).toEqual({});
   expect(text + said).not.toMatch(/laptop|unset-/);
-  expect(said).toMatch(/read only names, ports and versions from \S+\/\.env,[^]*up needs values for .*SECRET_KEY/);
+  expect(said).toMatch(/read only names and plain settings from \S+\/\.env,[^]*up needs values for .*SECRET_KEY/);
   expect(said).toContain("DB_PASSWORD and POSTGRES_PASSWORD are equal");
   const { web, db } = config.services;
   expect(Object.keys(web?.secrets.env ?? {})).toEqual(expect.arrayContaining(["DEBUG", "TRACE", "SECRET_KEY"]));
@@ -87,6 +97,41 @@ it.each([
 ])("stack %s takes the values of %s with --env-file %j", async (name, file, envFile) => {
   const { secrets } = await imported(name, compose({ env_file: file }), { ".env": env, [file]: env }, { envFile });
   expect(secrets).toMatchObject({ "services.web.secrets.env.SECRET_KEY": "laptop-key" });
+});
+
+const settings = `HTTP=8081\nPG=18\nDB_PASSWORD=laptop-db\nTIME_ZONE=Europe/Berlin\nCOMPOSE_PROJECT_NAME=shop\nDB_USER=shop
+NODE_ENV=development\nRAILS_ENV=development\nTHEME=autumn\nBANK=laptop-bank\nDSN=me:laptop-db\nCACHE=redis://:laptop@cache\n`;
+
+it("a stack for production gets the settings of .env that are not for development, and those of --plain", async () => {
+  const { text, config } = await imported("prod", compose(), { ".env": settings }, { plain: ["THEME", "NODE_ENV"] });
+  const { env: plain, secrets } = config.services["web"] ?? {};
+  expect(plain).toMatchObject({ TIME_ZONE: "Europe/Berlin", DB_USER: "shop", NODE_ENV: "production", THEME: "autumn" });
+  expect(Object.keys(secrets?.env ?? {})).toEqual(["DB_PASSWORD", "RAILS_ENV", "BANK", "DSN", "CACHE"]);
+  expect(text).toMatch(/check the values that it gave to THEME\n/);
+  expect(text).not.toMatch(/laptop|: development/);
+});
+
+it("a terminal asks which variables are plain, and offers none that looks like a secret", async () => {
+  const [questions, answers] = [[] as string[], ["", "DSN", "THEME"]];
+  const ask = (question: string) => Promise.resolve((questions.push(question), answers.shift() ?? ""));
+  const { text, config } = await imported("dev", compose(), { ".env": settings }, { ask });
+  expect(questions.slice(1)).toEqual([
+    expect.stringContaining("does not have their values: THEME BANK\n"),
+    expect.stringContaining("DSN is not among them"),
+  ]);
+  expect(config.services["web"]?.env).toMatchObject({ THEME: "autumn", NODE_ENV: "development" });
+  expect(text).not.toContain("laptop");
+});
+
+it.each([
+  ["DB_PASSWORD", "DB_PASSWORD, but that is the name of a secret, which must not be committed"],
+  ["DSN", "DSN, but its value contains a secret, which must not be committed"],
+  ["CACHE", "CACHE, but its value contains a secret, which must not be committed"],
+  ["BANK=sesame", "BANK=…, but the app has no variable with that name"],
+])("--plain %s is refused", async (name, reason) => {
+  await expect(imported("dev", compose(), { ".env": settings }, { plain: [name] })).rejects.toThrow(
+    `--plain is ${reason}; remove it, or use some of THEME and BANK`,
+  );
 });
 
 it("untracked env files are kept out of the image, and each later one gets a warning until it is ignored", async () => {

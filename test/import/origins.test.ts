@@ -45,6 +45,40 @@ it("booleans, small numbers and names of services stay readable, unless their na
   expect(Object.values(secrets)).toEqual(["1234", "123456"]);
 });
 
+it.each([
+  ["NODE_ENV", "development", "development-k7Qx"],
+  ["LOG_LEVEL", "debug", "sesame"],
+  ["TIME_ZONE", "America/New_York", "America/k7Qx"],
+  ["LANGUAGE_CODE", "en-us", "sesame"],
+  ["POSTGRES_USER", "web_db_user", "AKIASESAME"],
+  ["POSTGRES_DB", "postgres", "web-k7Qx"],
+])("%s stays readable with the value %s, but not with %s, nor does a secret with that value", (name, known, other) => {
+  const lines = [`${name}=${known}`, `OTHER_${name}=${other}`, `${name}_PASSWORD=${known}`];
+  const { web, secrets } = converted({ env_file: ".env" }, {}, { ".env": lines.join("\n") });
+  expect([web["env"], Object.values(secrets)]).toEqual([{ [name]: known }, [other, known]]);
+});
+
+it("the variables of Compose itself stay readable, but no others with their prefix", () => {
+  const { web } = converted({ env_file: ".env" }, {}, { ".env": "COMPOSE_PROFILES=web,jobs\nCOMPOSE_BANK=sesame" });
+  expect(web).toMatchObject({ env: { COMPOSE_PROFILES: "web,jobs" }, secrets: { env: { COMPOSE_BANK: unset } } });
+});
+
+it.each<[string, string[], unknown]>([
+  ["autumn", [], "autumn"],
+  ["winter", ["THEME"], "winter"],
+  ["winter", [], unset],
+])("a build argument with the untracked value %s and --plain %j is plain, or gets a comment", (value, plain, arg) => {
+  const build = { context: ".", args: { THEME: "${THEME:-autumn}" } };
+  const { builds, said } = converted(
+    { build },
+    { Dockerfile: "FROM scratch" },
+    { ".env": `THEME=${value}` },
+    { plain },
+  );
+  expect(builds["web"]?.["args"]).toEqual({ THEME: arg });
+  expect(said.includes("web: the build argument THEME may be a secret")).toBe(arg === unset);
+});
+
 it("of a tracked env file, only the values that were changed since are hidden", () => {
   const { web } = converted(
     { env_file: ".env" },

@@ -84,13 +84,29 @@ it.each(["letters", "${REDIS_PASSWORD}"])(
   },
 );
 
+it.each([
+  ["is empty", { environment: { A: "${NAME}" } }],
+  ["is in a command", { command: "serve --with=${NAME}" }],
+  ["has no value", { environment: ["NAME"] }],
+  ["has a space after its name", { environment: ["NAME = x"] }],
+])("the comment on a variable that %s keeps the value of a secret out of the stack file", (_, keys) => {
+  const [ofKey, ofUnknown] = ["MAIL_API_KEY", "SENTRY_DSN"].map((name) => {
+    const compose = JSON.stringify({ services: { web: { image: "x/web:1", ...keys } } });
+    return translateText(compose.replace("NAME", name)).remarks.join();
+  });
+  const asSecret = "write only { secure: unset } in secrets.env, and run npx quorum secret set";
+  expect(ofKey).toContain(`; to set it, ${asSecret}`);
+  expect(ofKey).not.toContain("plain");
+  expect(ofUnknown).toContain(`; for a password or a key, ${asSecret}`);
+});
+
 it("a secret file can come from a variable, and is reported if that is unset", () => {
   const { secrets, remarks } = translateText(
     'services: { web: { image: "x/web:1", secrets: [key, none] } }\nsecrets: { key: { environment: KEY } }\n',
     { ".env": "KEY=letters" },
   );
   expect(secrets).toEqual({ 'services.web.secrets.files["/run/secrets/key"]': "letters" });
-  expect(remarks).toEqual(["none cannot be read; set its content in secrets.files"]);
+  expect(remarks).toEqual([expect.stringMatching(/^none cannot be read; .*only \{ secure: unset \} in secrets.files/)]);
 });
 
 it("a name with dots gets its secret through another variable, and a service's secrets stay distinct", () => {

@@ -95,7 +95,7 @@ function findApp(project: string): string | undefined {
 /** Without any cluster, the stack gets one of its own if this machine can run it. */
 async function flagsOfNew(project: string, sources: readonly string[], options: Options): Promise<string[]> {
   const { context, registry, local, host: hosts = [], domain: domains = [] } = options;
-  const { profiles, service = [], "build-stage": stages = [], "env-file": envFiles = [] } = options;
+  const { profiles, service = [], "build-stage": stages = [], "env-file": envFiles = [], plain = [] } = options;
   const hasCluster = async () =>
     (context ?? registry ?? (await localCluster()) ?? ((await readKubeconfig())["current-context"] || undefined)) !==
     undefined;
@@ -105,6 +105,7 @@ async function flagsOfNew(project: string, sources: readonly string[], options: 
     ...hosts.map((host) => `--host=${host}`),
     ...domains.map((domain) => `--domain=${domain}`),
     ...envFiles.flatMap((file) => flagsOf({ "env-file": relative(project, file) })),
+    ...plain.flatMap((names) => flagsOf({ plain: names })),
     ...stages.flatMap((stage) => flagsOf({ "build-stage": stage })),
     ...flagsOf({ service: service.join() || undefined, context, registry, profile: profiles.join() || undefined }),
   ];

@@ -61,6 +61,7 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
     profiles: options.profiles,
     services: options.service?.flatMap((names) => listIn(names)) ?? [],
     stages: options["build-stage"] ?? [],
+    plain: options.plain?.flatMap((names) => listIn(names)) ?? [],
     ask: canPrompt() ? (question) => prompt(question) : undefined,
     say: printLine,
     read,

@@ -39,9 +39,9 @@ export function extendedStack(options: Options): string | undefined {
     const fix = stacks.length === 0 ? "create the first from an app's files" : `use ${list(stacks, "or")}`;
     throw new Error(`--from is ${path}, but that is no stack of this project; ${fix}`);
   });
-  if (name !== undefined && [sources, profiles, service, stages, envFiles].flat().length > 1)
+  if (name !== undefined && [sources, profiles, service, stages, envFiles, options.plain ?? []].flat().length > 1)
     throw new Error(
-      `--from names the stack ${name}, which has the whole app; remove any other --from, --service, --build-stage, --profile and --env-file`,
+      `--from names the stack ${name}, which has the whole app; remove any other --from, --service, --build-stage, --profile, --env-file and --plain`,
     );
   return name;
 }

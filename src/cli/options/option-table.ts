@@ -159,6 +159,12 @@ export const optionTable = {
     value: "FILE",
     help: "variables for the Compose file (default: .env), or for a Dockerfile's container",
   },
+  plain: {
+    type: "string",
+    multiple: true,
+    value: "NAME,…",
+    help: "variables that are no secrets, so that their values go to the stack file (default: a terminal asks; else only well-known settings)",
+  },
   profile: {
     type: "string",
     multiple: true,

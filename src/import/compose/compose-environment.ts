@@ -5,6 +5,7 @@ import { type FilledContent, keysIn } from "./content.ts";
 import { invalidLine, readEnvFile } from "./env-file.ts";
 import { type Part, partsOf } from "./private-values.ts";
 import type { ComposeService } from "./services.ts";
+import { variableAdvice } from "./variable-advice.ts";
 import { valueOf, type Variables } from "./variables.ts";
 
 /** A service's environment, with all variables substituted. */
@@ -46,7 +47,7 @@ export function environmentOf(
   for (const { path, required, isRaw } of envFilesOf(keys["env_file"])) {
     const text = files.text(path);
     if (text === undefined && required)
-      report(name, "{} does not exist, so its variables are missing; set them in env or secrets.env", path);
+      report(name, `{} does not exist, so its variables are missing; ${variableAdvice()}`, path);
     const file = readEnvFile(text ?? "", { outer, before: values, isRaw });
     const ofClone = readEnvFile(files.committed(path) ?? "", { outer: outerInGit, before: inGit, isRaw });
     inGit = { ...inGit, ...ofClone.values };
@@ -59,11 +60,11 @@ export function environmentOf(
   }
   for (const { key, value, marked: text } of own) {
     // The rest of such a name may be a secret.
-    if (/\s/.test(key))
-      report(name, "{} is skipped, as a space follows it; if it is needed: env", key.trim().split(/\s/)[0]);
+    const [word] = key.trim().split(/\s/);
+    if (/\s/.test(key)) report(name, `{} is skipped, as a space follows it; ${variableAdvice(word)}`, word);
     else if (value !== undefined) set(key, value, text ?? undefined);
     else {
-      report(name, "{} is not set, so it is skipped, as in Compose; if it is needed: env", key);
+      report(name, `{} is not set, so it is skipped, as in Compose; ${variableAdvice(key)}`, key);
       delete values[key];
       delete parts[key];
     }

@@ -1,12 +1,15 @@
+import { basename } from "node:path/posix";
 import { mapValues } from "../../plan/util/index.ts";
+import { isKnownSetting } from "../../system/plain-settings.ts";
 import type { ProjectFiles } from "../project/project-files.ts";
 import type { Report } from "../project/todos.ts";
-import { type ComposeFile, isTypedMap, type TypedMap } from "./compose-file.ts";
+import { type ComposeFile, isTypedMap, stringsOf, type TypedMap } from "./compose-file.ts";
 import { type Fill, loadProject } from "./compose-parts.ts";
 import { type EnvFile, invalidLine, readEnvFile } from "./env-file.ts";
-import { isPlain, markPrivate, withOwnMarks } from "./private-values.ts";
+import { isPlain, isSecretName, markPrivate, withOwnMarks } from "./private-values.ts";
 import { listIn, projectVariables } from "./project-variables.ts";
 import { isRequested } from "./services.ts";
+import { variableAdvice } from "./variable-advice.ts";
 import { referencesIn, valueOf, type Variables, withVariables } from "./variables.ts";
 
 /** A project with its variables substituted. */
@@ -27,6 +30,8 @@ export interface FilledContent {
   readonly unset: ReadonlySet<string>;
   /** Placeholders of the variables for which a password is generated. */
   readonly generated: Variables;
+  /** The names of the app and of its services. */
+  readonly appNames: readonly string[];
   /** Whether a variable has a value that must stay out of committed files. */
   readonly isPrivate: (name: string, value: string) => boolean;
 }
@@ -37,10 +42,12 @@ export interface ContentInputs {
   /** If empty, those of COMPOSE_PROFILES. */
   readonly profiles: readonly string[];
   readonly generated?: Variables;
+  /** Variables that the user has declared to be plain settings. */
+  readonly plain?: readonly string[];
 }
 
 export function filledContent(compose: ComposeFile, files: ProjectFiles, inputs: ContentInputs): FilledContent {
-  const { shell, generated = {} } = inputs;
+  const { shell, generated = {}, plain = [] } = inputs;
   const { variables, ...own } = projectVariables(files, { ...shell, ...generated }, compose.envFiles);
   const profiles = inputs.profiles.length > 0 ? inputs.profiles : listIn(variables["COMPOSE_PROFILES"]);
   const load = (fill: Fill) => loadProject(compose, files, variables, fill);
@@ -60,14 +67,29 @@ export function filledContent(compose: ComposeFile, files: ProjectFiles, inputs:
   const ofIncluded = [...included.envFiles.keys()].map(
     (path) => readEnvFile(files.committed(path) ?? "", { outer: committed }).values,
   );
+  const publicTexts = new Set<string | undefined>();
+  const written = load((part, _scope, { file }) => {
+    publicTexts.add(files.isTracked(file) === undefined ? files.text(file) : files.committed(file));
+    return part;
+  });
+  const isDefault = (name: string, value: string): boolean =>
+    !isSecretName(name) &&
+    [...publicTexts].some((text) => [":-", "-"].some((sign) => text?.includes(`\${${name}${sign}${value}}`)));
+  const appNames = [
+    ...stringsOf(variables["COMPOSE_PROJECT_NAME"] ?? content["name"]),
+    basename(files.directory),
+    ...Object.keys(services),
+  ];
+  const isSetting = (name: string, value: string): boolean =>
+    plain.includes(name) || isPlain(name, value, Object.keys(services)) || isKnownSetting(name, value, appNames);
   const isPrivate = (name: string, value: string): boolean =>
-    !isPlain(name, value, Object.keys(services)) &&
+    !isSetting(name, value) &&
+    !isDefault(name, value) &&
     ![committed, ...ofIncluded].some((values) => valueOf(values, name) === value);
   const marked = load((part, scope, { file }) => {
     const inGit = files.isTracked(file) === undefined ? undefined : (files.committed(file) ?? "");
     const isCommitted = inGit === undefined || inGit === files.text(file)?.trim();
-    const isPublic = (name: string, text: string) =>
-      isPlain(name, text, Object.keys(services)) || inGit?.includes(text) === true;
+    const isPublic = (name: string, text: string) => isSetting(name, text) || inGit?.includes(text) === true;
     return withVariables(isCommitted ? part : withOwnMarks(part, isPublic), {
       // A value that Compose requires becomes a secret, which `up` then asks for.
       ...Object.fromEntries([...required].map((name) => [name, markPrivate(name, "")])),
@@ -76,7 +98,7 @@ export function filledContent(compose: ComposeFile, files: ProjectFiles, inputs:
   });
   return {
     content,
-    written: load((part) => part).content,
+    written: written.content,
     marked: marked.content,
     variables,
     committed,
@@ -84,6 +106,7 @@ export function filledContent(compose: ComposeFile, files: ProjectFiles, inputs:
     enabled: Object.keys(services).filter((name) => isRequested(services[name], profiles)),
     unset,
     generated,
+    appNames,
     isPrivate,
   };
 }
@@ -119,7 +142,7 @@ export function reportVariables(names: readonly string[], project: FilledContent
       serviceAt(path),
       isRequired
         ? "Compose requires {}, but no value is set; set each secret that has it with: npx quorum secret set"
-        : "no value is set for {}, so it is empty, as in Compose; if it is needed: write it here",
+        : `no value is set for {}, so it is empty, as in Compose; ${variableAdvice(name, "in its place")}`,
       name,
     );
   return [...new Set(missing.map(({ name }) => name))];

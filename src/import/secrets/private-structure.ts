@@ -42,7 +42,7 @@ export function withoutPrivateStructure(
     return value.replace(pattern, (text) => {
       const name = `\${${found.find((part) => part.text === text)?.origin ?? ""}}`;
       if (service !== undefined)
-        report(service, "replace {} with its value, which is not in Git, if that can be committed; up needs it", name);
+        report(service, "replace {} with its value, which is not in Git, unless that is a secret; up needs it", name);
       return name;
     });
   };

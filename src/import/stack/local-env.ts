@@ -2,6 +2,7 @@ import { resolve } from "node:path";
 import { attempt, list } from "../../plan/util/index.ts";
 import { isEnvFile } from "../../program/env-in-context.ts";
 import { pathFrom } from "../../system/files.ts";
+import { suitsProduction } from "../../system/plain-settings.ts";
 import { envFilesOf } from "../compose/compose-environment.ts";
 import type { FilledContent } from "../compose/content.ts";
 import { readEnvFile } from "../compose/env-file.ts";
@@ -30,7 +31,7 @@ export interface WithoutLocalEnv {
  */
 export function withoutLocalEnv(source: ComposeSource, input: UserInput, root: string): WithoutLocalEnv {
   const { files } = source;
-  const { stack = "", shell = {} } = input;
+  const { stack = "", shell = {}, plain = [] } = input;
   const { project, services } = servicesOf(source, input);
   const absolute = (path: string): string => resolve(files.directory, path);
   const given = [...(source.envFiles ?? []), ...listIn(shell["COMPOSE_ENV_FILES"])].map(absolute);
@@ -49,7 +50,7 @@ export function withoutLocalEnv(source: ComposeSource, input: UserInput, root: s
   );
   const stated = given.flatMap((path) => Object.keys(valuesOf(files.text(path))));
   const isOpen = ([name, value]: [string, string]): boolean =>
-    !stated.includes(name) && !isLayout(name, value, project);
+    !stated.includes(name) && !suitsProduction(name, value, project.appNames) && !isLayout(name, value, project);
   // A later line overrides an earlier one, and a name alone gets the value of --env-file.
   const withLines = (lineOf: (name: string, value: string) => string, last = ""): ComposeSource => {
     const added = (path: string): string[] =>
@@ -65,19 +66,22 @@ export function withoutLocalEnv(source: ComposeSource, input: UserInput, root: s
         .map(([name]) => name),
     ),
   );
-  const defaulted = [...open].filter((name) => !(name in shell) && hasDefault(name, project));
+  const defaulted = [...open].filter((name) => !(name in shell) && defaultOf(name, project) !== undefined);
+  const declared = [...open].filter((name) => plain.includes(name) && !defaulted.includes(name));
   const shown = (paths: readonly string[]): string => list(paths.map((path) => pathFrom(root, path)));
   const taken = read.filter((path) => !local.includes(path));
   return {
-    // Such values would be written to the stack file, or would decide on its probes.
-    source: withLines((name, value) =>
-      isPlain(name, value, []) || value.includes("*") ? `${name}=unset-${name}` : "",
-    ),
+    source: withLines((name, value) => {
+      if (defaulted.includes(name)) return `${name}=${quoted(defaultOf(name, project) ?? "")}`;
+      // Such values would be written to the stack file, or would decide on its probes.
+      const isRevealed = !project.isPrivate(name, value) || value.includes("*");
+      return isRevealed && !declared.includes(name) ? `${name}=unset-${name}` : "";
+    }),
     shell: { ...Object.fromEntries(defaulted.map((name) => [name, ""])), ...shell },
     notes: [
       taken.length > 0 && `stack ${stack} gets the values of ${shown(taken)}`,
       local.length > 0 &&
-        `read only names, ports and versions from ${shown(local)}, whose values may be for development; --env-file FILE gives the import those of stack ${stack}`,
+        `read only names and plain settings from ${shown(local)}, whose values may be for development; --env-file FILE gives the import those of stack ${stack}`,
       defaulted.length > 0 && `the Compose file's defaults apply to ${list(defaulted)}`,
     ].filter((note) => note !== false),
     withhold: (app, answered) => {
@@ -90,8 +94,10 @@ export function withoutLocalEnv(source: ComposeSource, input: UserInput, root: s
         ),
       );
       const withheld = Object.keys(app.secrets).filter((key) => other?.secrets[key] !== app.secrets[key]);
-      const text = `the values of ${shown(local)} are not taken; move plain settings from secrets.env to env, and set the others with: npx quorum secret set --env-file FILE --stack ${stack}`;
-      return withheld.length === 0 ? app : { ...app, withheld, todos: [...app.todos, { service: undefined, text }] };
+      const text = `the secrets get no values from ${shown(local)}; move plain settings from secrets.env to env, and set the others with: npx quorum secret set --env-file FILE --stack ${stack}`;
+      const toReview = `${shown(local)} may be for development, so check the values that it gave to ${list(declared)}`;
+      const texts = [...(withheld.length === 0 ? [] : [text]), ...(declared.length === 0 ? [] : [toReview])];
+      return { ...app, withheld, todos: [...app.todos, ...texts.map((todo) => ({ service: undefined, text: todo }))] };
     },
   };
 }
@@ -123,7 +129,6 @@ function isNamedFor(stack: string, path: string): boolean {
 
 /** Whether a value says how the services fit together, as a port, an image's version or the name of a service does. */
 function isLayout(name: string, value: string, { written, variables, content }: FilledContent): boolean {
-  if (name.startsWith("COMPOSE_")) return true;
   if (!isPlain(name, value, Object.keys(content["services"] ?? {}))) return false;
   if (!isPlain(name, value, []) || (/(^|[_.]|PG)PORT(_NUMBER)?$/i.test(name) && /^\d+$/.test(value))) return true;
   return referencesIn({ services: written["services"] ?? null }, variables).some(
@@ -131,9 +136,12 @@ function isLayout(name: string, value: string, { written, variables, content }: 
   );
 }
 
-/** Whether the Compose file has a default wherever it uses a variable. That of a secret is a placeholder, and does not count. */
-function hasDefault(name: string, { written, variables }: FilledContent): boolean {
+/** The first default of a variable, if the Compose file has one wherever it uses it. That of a secret is a placeholder, and does not count. */
+function defaultOf(name: string, { written, variables }: FilledContent): string | undefined {
   const uses = referencesIn(written, { ...variables, [name]: "" }).filter((reference) => reference.name === name);
   const isSecret = [name, ...uses.map(({ path }) => String(path.at(-1)))].some(isSecretName);
-  return !isSecret && uses.length > 0 && uses.every(({ value }) => Boolean(value));
+  return !isSecret && uses.every(({ value }) => Boolean(value)) ? uses[0]?.value : undefined;
 }
+
+/** A value as an env file needs it, so that nothing in it is expanded. */
+const quoted = (value: string): string => `"${value.replace(/["\\$]/g, "\\$&")}"`;

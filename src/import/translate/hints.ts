@@ -4,6 +4,7 @@ import { envFilesOf } from "../compose/compose-environment.ts";
 import type { TypedMap } from "../compose/compose-file.ts";
 import { readEnvFile } from "../compose/env-file.ts";
 import { dependenciesOf } from "../compose/services.ts";
+import { variableAdvice } from "../compose/variable-advice.ts";
 import { referencesIn } from "../compose/variables.ts";
 import {
   argumentsOf,
@@ -116,7 +117,7 @@ function reportExample({ name, keys }: Service, { project, environments, files, 
       if (!(variable in values) && !interpolated.has(variable))
         report(
           name,
-          `${example ?? ""} lists {}; its values are not used, so set those that the app needs in env or secrets.env`,
+          `${example ?? ""} lists {}; its values are not used, so set those that the app needs; ${variableAdvice()}`,
           variable,
         );
   }
@@ -146,7 +147,7 @@ function reportBuild({ name, keys }: Service, { files, hasChosenStage, report }:
   if (isCopied && Boolean(files.text(env)) && files.committed(env) === undefined)
     report(
       name,
-      "its Dockerfile copies {} into the image unless .dockerignore lists it; set the variables that the app reads from it here",
+      `its Dockerfile copies {} into the image unless .dockerignore lists it; set the variables that the app reads from it; ${variableAdvice()}`,
       env,
     );
 }

@@ -99,7 +99,7 @@ function filesOf(
       if (text === undefined) {
         report(
           name,
-          `{} cannot be read; set its content in ${kind === "secrets" ? "secrets.files" : "config"}`,
+          `{} cannot be read; ${kind === "secrets" ? "to set it" : "add it to config; if it has a password or a key"}, write only { secure: unset } in secrets.files, and run npx quorum secret set`,
           source,
         );
         return [];

@@ -56,7 +56,14 @@ export function buildsOf(
         ([argument, value]) =>
           privateArguments.has(value) || isSecretText(["images", "builds", label, "args", argument], value),
       );
-      for (const [argument, value] of hidden) secrets[`images.builds.${label}.args.${argument}`] = value;
+      for (const [argument, value] of hidden) {
+        secrets[`images.builds.${label}.args.${argument}`] = value;
+        sources.report(
+          name,
+          "the build argument {} may be a secret, so other machines lack its value, and the image's history shows it; write a plain setting in the build's args; pass a password or a key as a build secret: docs/apps/builds.md",
+          argument,
+        );
+      }
       const file = inline === undefined ? undefined : dockerfileName(label, inline, files);
       if (file !== undefined && !exists(file, files)) {
         created[file] = inline ?? "";

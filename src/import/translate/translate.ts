@@ -45,6 +45,8 @@ export interface UserInput {
   /** The variables of the user's shell and the answers to prompts, which take precedence over those of .env. @default none */
   readonly shell?: Variables;
   readonly profiles?: readonly string[];
+  /** Variables that are plain settings, although Git does not have their values. @default none */
+  readonly plain?: readonly string[];
   /** The services to deploy. @default those that the profiles enable */
   readonly services?: readonly string[] | undefined;
   /** The stages to build, by service. @default those of the Compose file */
@@ -90,12 +92,12 @@ export function servicesOf(
   input: UserInput,
   report: Report = () => undefined,
 ): { readonly project: FilledContent; readonly services: Service[] } {
-  const { shell = {}, profiles = [], stages = {}, images } = input;
-  const plain = filledContent(compose, files, { shell, profiles });
-  const names = input.services ?? plain.enabled;
-  const generated = unsetPasswords(names, plain, files);
+  const { shell = {}, profiles = [], plain = [], stages = {}, images } = input;
+  const given = filledContent(compose, files, { shell, profiles, plain });
+  const names = input.services ?? given.enabled;
+  const generated = unsetPasswords(names, given, files);
   const project =
-    Object.keys(generated).length === 0 ? plain : filledContent(compose, files, { shell, profiles, generated });
+    Object.keys(generated).length === 0 ? given : filledContent(compose, files, { shell, profiles, plain, generated });
   const { content, variables } = project;
   const all = servicesNamed(
     Object.keys(content["services"] as TypedMap),

@@ -96,7 +96,7 @@ describe("new --from STACK", { timeout: 120_000 }, () => {
     ],
     [
       "--from dev --from Dockerfile --context eks",
-      "remove any other --from, --service, --build-stage, --profile and --env-file",
+      "remove any other --from, --service, --build-stage, --profile, --env-file and --plain",
     ],
     [
       "--from dev --context eks --registry https://x/",

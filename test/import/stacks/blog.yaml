@@ -1,6 +1,7 @@
 config:
   quorum:services:
-    # TODO: WORDPRESS_TABLE_PREFIX is not set, so it is skipped, as in Compose; if it is needed: env
+    # TODO: WORDPRESS_TABLE_PREFIX is not set, so it is skipped, as in Compose; write a plain setting in env;
+    #   for a password or a key, write only { secure: unset } in secrets.env, and run npx quorum secret set
     # TODO: unlike in Docker, it cannot connect to the internet;
     #   if it needs to: outbound: [{ subnet: 0.0.0.0/0, port: 443 }]
     wordpress:

@@ -25,7 +25,9 @@ config:
       expose: { port: 53, ports: [53/UDP], ownService: true }
       args: [-conf, /Corefile]
       config: { /Corefile: ". { forward . 192.0.2.53 }" }
-    # TODO: no value is set for RELAY_VERSION, so it is empty, as in Compose; if it is needed: write it here
+    # TODO: no value is set for RELAY_VERSION, so it is empty, as in Compose;
+    #   write a plain setting in its place;
+    #   for a password or a key, write only { secure: unset } in secrets.env, and run npx quorum secret set
     # TODO: the value of QUEUE, UPSTREAM is committed, so it is no secret;
     #   replace a placeholder with: npx quorum secret set
     # TODO: ulimits is skipped; if it needs it: the node's container runtime sets them for all pods

@@ -22,6 +22,7 @@ config:
       probes: /healthz
       args: [npm, run, start, --, --title, The shop]
       env:
+        LOG_LEVEL: info
         DATABASE_URL: postgres://shop:$(DB_PASSWORD)@db:5432/shop
         REDIS_URL: redis://cache:6379/0
         VERSION: "1.5"
@@ -29,7 +30,6 @@ config:
         DEBUG: "no"
       secrets:
         env:
-          LOG_LEVEL: { secure: unset }
           SESSION_SECRET: { secure: unset }
           STRIPE_API_KEY: { secure: unset }
           DB_PASSWORD: { secure: unset }
@@ -45,8 +45,8 @@ config:
       image: web
       replicas: 2
       args: [npm, run, worker]
-      env: { DATABASE_URL: postgres://shop:$(DB_PASSWORD)@db:5432/shop }
-      secrets: { env: { LOG_LEVEL: { secure: unset }, DB_PASSWORD: { secure: unset } } }
+      env: { LOG_LEVEL: info, DATABASE_URL: postgres://shop:$(DB_PASSWORD)@db:5432/shop }
+      secrets: { env: { DB_PASSWORD: { secure: unset } } }
       after: [db, cache]
       resources: { requests: { cpu: 100m, memory: 128Mi }, limits: { cpu: 500m, memory: 512Mi } }
       calls: [proxy, web, db, cache]
@@ -66,8 +66,8 @@ config:
     migrate:
       image: web
       args: [npm, run, migrate]
-      env: { HOME: /tmp, DATABASE_URL: postgres://shop:$(DB_PASSWORD)@db:5432/shop }
-      secrets: { env: { LOG_LEVEL: { secure: unset }, DB_PASSWORD: { secure: unset } } }
+      env: { HOME: /tmp, LOG_LEVEL: info, DATABASE_URL: postgres://shop:$(DB_PASSWORD)@db:5432/shop }
+      secrets: { env: { DB_PASSWORD: { secure: unset } } }
       writable: [/]
       before: [web]
       resources: { requests: { memory: 128Mi }, limits: { memory: 4Gi } }
