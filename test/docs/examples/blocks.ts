@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { parse, parseAllDocuments, stringify } from "yaml";
 import { mergeLayers } from "../../../src/config/extends.ts";
 import { clusterRecordSchema } from "../../../src/config/schema/cluster-record.ts";
-import { isMapping, mapOf, valueAt } from "../../../src/plan/util/index.ts";
+import { isMapping, mapOf, mapValues, valueAt } from "../../../src/plan/util/index.ts";
 
 type Mapping = Readonly<Record<string, unknown>>;
 
@@ -15,9 +15,11 @@ export interface Example {
   readonly files: Readonly<Record<string, string>>;
   /** The merged sections of these files. */
   readonly sections: Mapping;
+  /** What it is made of, in order: the names of its bases, and the sections of the examples that it builds on and of its own block. */
+  readonly steps: readonly (string | Mapping)[];
 }
 
-const bases = parse(readFileSync(join(import.meta.dirname, "bases.yaml"), "utf8")) as Record<string, Mapping>;
+export const bases = parse(readFileSync(join(import.meta.dirname, "bases.yaml"), "utf8")) as Record<string, Mapping>;
 
 const anyHas = (entries: unknown, ...keys: string[]): boolean =>
   Object.values(mapOf(entries)).some((entry) => keys.some((key) => key in mapOf(entry)));
@@ -92,10 +94,12 @@ function compose(block: string, words: readonly string[], earlier: readonly Exam
   const text = asStackFile(block, at?.slice("at=".length));
   const own = (parse(text) as { config: Mapping }).config;
   const isWhole = "quorum:extends" in own || (/^config:/m.test(block) && "quorum:controlPlane" in own);
-  if (isWhole && words.length === 0) return { files: { "example.yaml": text }, sections: own };
+  if (isWhole && words.length === 0) return { files: { "example.yaml": text }, sections: own, steps: [own] };
 
-  const known: Mapping = { ...bases, first: earlier[0]?.sections, previous: earlier.at(-1)?.sections };
-  const layers = ["minimal", ...words.filter((word) => word !== at)].map((name) => {
+  const related: Readonly<Record<string, Example | undefined>> = { first: earlier[0], previous: earlier.at(-1) };
+  const known: Mapping = { ...bases, ...mapValues(related, (example: Example | undefined) => example?.sections) };
+  const names = words.filter((word) => word !== at);
+  const layers = ["minimal", ...names].map((name) => {
     if (known[name] === undefined) throw new Error(`there is no base or example "${name}" to build on`);
     return known[name];
   });
@@ -114,5 +118,6 @@ function compose(block: string, words: readonly string[], earlier: readonly Exam
       "example-base.yaml": stringify({ config: rendered }, { compat: "yaml-1.1" }),
     },
     sections: mergeLayers([base, own]),
+    steps: [...names.flatMap((name) => related[name]?.steps ?? name), own],
   };
 }

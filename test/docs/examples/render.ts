@@ -4,16 +4,10 @@ import { resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import type * as Policy from "../../../src/engine/session/enforce-policy.ts";
 import type * as Stacks from "../../../src/engine/stack-file/load-stack.ts";
+import "./offline-charts.ts";
 import type { Example } from "./blocks.ts";
 
 const [input = "", output = ""] = process.argv.slice(2);
-// Chart repositories must not be asked whether they respond.
-const chart = async () => ".";
-Object.assign(requireQuorum<object>("src/local/charts.ts"), {
-  isServed: async () => true,
-  istioCharts: chart,
-  certManagerModuleChart: chart,
-});
 const { Stack } = requireQuorum<typeof Stacks>("src/engine/stack-file/load-stack.ts");
 const policy = requireQuorum<typeof Policy>("src/engine/session/enforce-policy.ts");
 
