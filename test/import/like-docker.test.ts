@@ -20,7 +20,12 @@ it.each([
     [80, 443],
     "{ subnet: 0.0.0.0/0, port: 587, reason:",
   ],
-  ["dev", { ...web, environment: { SMTP_HOST: "192.0.2.25", SMTP_PORT: "587" } }, [80, 443], "ADDRESS/32, port: 587"],
+  [
+    "dev",
+    { ...web, environment: { SMTP_HOST: "192.0.2.25", SMTP_PORT: "587" } },
+    [80, 443],
+    "ADDRESS/32, port: 587 }; see docs/apps/mail.md",
+  ],
   ["dev", { ...web, environment: { DB_HOST: "db", DB_PORT: "5432" } }, [80, 443], ""],
   ["dev", { image: "example/web" }, undefined, "it cannot connect to the internet"],
   ["prod-eu", web, undefined, "it cannot connect to the internet"],

@@ -75,8 +75,10 @@ function reportAddresses({ name, keys }: Service, { services, environments, port
       else if (!resolvable.test(host)) {
         if (scheme !== undefined || isHost)
           report(name, "{} has a host that is no service of the stack; add one, or set another", variable);
-      } else if (![80, 443].includes(port ?? (/^(http|ws)/.test(scheme ?? "") ? 80 : 0)))
-        report(name, `{} has a server outside the stack; ${outboundAdvice(host, port)}`, variable);
+      } else if (![80, 443].includes(port ?? (/^(http|ws)/.test(scheme ?? "") ? 80 : 0))) {
+        const page = /smtp|mail/i.test(`${variable} ${scheme ?? ""}`) ? "; see docs/apps/mail.md" : "";
+        report(name, `{} has a server outside the stack; ${outboundAdvice(host, port)}${page}`, variable);
+      }
     }
 }
 
