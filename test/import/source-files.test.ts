@@ -59,6 +59,17 @@ it("names the missing files of the stages that the image needs", () => {
 const withServices = (services: object, files: Readonly<Record<string, string>> = {}) =>
   imported({ Dockerfile, "compose.yaml": JSON.stringify({ services }), ...files });
 
+it.each([
+  [{ entrypoint: "work" }, []],
+  [{ entrypoint: "", command: "work" }, []],
+  [{ entrypoint: "work", command: "--all" }, ["--all"]],
+  [{}, undefined],
+])("with an ENTRYPOINT script, %j gives the arguments %j, so that up has no reason to warn", (keys, args) => {
+  const files = { Dockerfile: `${Dockerfile}ENTRYPOINT ["/entrypoint.sh"]\n` };
+  const { sections } = withServices({ web: { build: ".", ...keys } }, files);
+  expect(valueAt(sections, ["services", "web", "args"])).toEqual(args);
+});
+
 it.each([[[]], [""], [[""]]])("the entrypoint %j removes that of the image", (entrypoint) => {
   const { sections } = withServices({ web: { build: ".", entrypoint, command: "work --all" } });
   expect(valueAt(sections, ["services", "web", "command"])).toEqual(["work", "--all"]);

@@ -1,10 +1,10 @@
-import { parseImage } from "../../plan/images/index.ts";
+import { droppedEntrypoint, parseImage } from "../../plan/images/index.ts";
 import { homeOf as homeOfMounts } from "../../plan/services/index.ts";
 import { withoutEmptyFields, withoutKeys } from "../../plan/util/index.ts";
 import { stringsOf, type TypedMap } from "../compose/compose-file.ts";
 import { mountsOf } from "../compose/mounts.ts";
 import { commandOf } from "../compose/services.ts";
-import { publicImage } from "../images/builds.ts";
+import { dockerfileOf, publicImage, readBuild } from "../images/builds.ts";
 import { isOwnCode, type Service } from "../images/built-image.ts";
 import { variablesOf } from "../images/dockerfile.ts";
 import { isForPrograms, portsOf } from "../images/known-images.ts";
@@ -158,8 +158,17 @@ export function translateService(service: Service, app: App): TranslatedService 
   const { image: first, ...rest } = shared;
   // Without it, the port of the known image would be checked.
   const hasNoPort = !isJob && known?.port !== undefined && built === undefined && !app.ports.has(name);
+  // Compose's `entrypoint` replaces that of the image on purpose. Empty arguments say so, and `up` then gives no warning.
+  const replacesEntrypoint =
+    command !== undefined &&
+    (shared.args ?? []).length === 0 &&
+    droppedEntrypoint(dockerfileOf(keys, app.files), command, readBuild(keys)?.target) !== undefined;
   return {
-    keys: { ...withoutEmptyFields({ image: first, ...served, ...rest }), ...(hasNoPort && { ports: [] }) },
+    keys: {
+      ...withoutEmptyFields({ image: first, ...served, ...rest }),
+      ...(replacesEntrypoint && { args: [] }),
+      ...(hasNoPort && { ports: [] }),
+    },
     secrets: {
       ...Object.fromEntries(
         Object.entries(kept).map(([key, value]) => [`${section}.${label}.secrets.env.${key}`, value]),
