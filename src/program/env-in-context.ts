@@ -32,7 +32,7 @@ export function envFileWarnings(builds: Readonly<Record<string, WrittenBuild>>, 
   return Object.entries(builds).flatMap(([name, build]) =>
     (build.digest === undefined ? copiedEnvFiles(build, root) : []).map(
       ({ paths, ignoreFile }) =>
-        `quorum:images.builds.${name} copies ${list(paths)}, which Git does not track, so values of this machine can end up in the image and its registry; set the variables that the app needs in env or secrets.env, and add ${list(paths)} at the end of ${relative(root, ignoreFile)}`,
+        `quorum:images.builds.${name} copies ${list(paths)}, which Git does not track, so values of this machine can end up in the image and its registry; write plain settings in env, give secrets with npx quorum secret set, and add ${list(paths)} at the end of ${relative(root, ignoreFile)}`,
     ),
   );
 }
