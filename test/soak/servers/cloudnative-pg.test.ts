@@ -23,6 +23,8 @@ const serverOf = (host: string) => servers.get(host) ?? expect.fail(`there is no
 const allBut = (host?: string) => [...servers].flatMap(([name, server]) => (name === host ? [] : server));
 const setRecords = (off?: string) =>
   internet.setRecords({ "shop.example.com": allBut(off).map(({ address }) => address) });
+/** The cluster cannot be asked for it with kubectl, whose kubeconfig may name that host. */
+let lostHost = "";
 const patiently = { timeout: 480_000, interval: 5000 };
 
 /** A block of the manual. The test's store has another port, and a private CA. */
@@ -200,6 +202,7 @@ test("the host of the primary and of the operator's leader loses power, and no c
   );
   await expect.poll(primaryHost, patiently).toBe(host);
   await expectHealthy();
+  lostHost = host;
   setRecords(host);
   await underWrites(allBut(host), async () => {
     await sleep(10_000);
@@ -211,7 +214,7 @@ test("the host of the primary and of the operator's leader loses power, and no c
 });
 
 test("that host is replaced, and gets a new instance", async () => {
-  const host = /(\S+) +NotReady/.exec(await shop.kubectl("get nodes"))?.[1] ?? "";
+  const host = lostHost;
   await serverOf(host).remove();
   servers.set(host, smallServer(4));
   await serverOf(host).create();
