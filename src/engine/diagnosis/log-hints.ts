@@ -39,7 +39,7 @@ export function logHints(subject: Subject, container: LiveContainer | undefined,
     has(/exec format error/) &&
       "its program is for another processor, or is a script without #!; build the image for the nodes' platform",
     has(/no space left on device/i) &&
-      `a disk is full; raise storageGiB of its volume, or ${settingOf(subject, "resources.ephemeralMiB", "its ephemeral storage")}`,
+      `a disk is full; raise storageGiB of its volume, or ${settingOf(subject, "resources.limits.ephemeral-storage", "its ephemeral storage")}`,
   ].filter((hint) => typeof hint === "string");
 }
 

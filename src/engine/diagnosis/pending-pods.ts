@@ -76,7 +76,7 @@ function evictionFix(subject: Subject, message: string): string {
   if (/DiskPressure|low on resource: (ephemeral-storage|inodes)/.test(message))
     return "free space on the node's disk, or enlarge it";
   return /ephemeral|emptydir/i.test(message)
-    ? `raise ${settingOf(subject, "resources.ephemeralMiB", "its limit of ephemeral-storage")}, or write to a volume`
+    ? `raise ${settingOf(subject, "resources.limits.ephemeral-storage", "its limit of ephemeral-storage")}, or write to a volume`
     : `raise ${settingOf(subject, "resources.requests.memory")}, or add a node`;
 }
 

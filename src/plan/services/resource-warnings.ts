@@ -50,12 +50,13 @@ export function resourceWarnings(key: string, written: unknown): string[] {
 /** A Kubernetes field next to our own key for it, which takes precedence. */
 function duplicates([at, resources]: KeyedResources): string[] {
   const given = mapOf(resources);
-  return (["cpu", "memory"] as const).flatMap((name) =>
-    (["requests", "limits"] as const).flatMap((part) => {
-      const ours = kinds[name][part];
-      if (given[ours] === undefined || mapOf(given[part])[name] === undefined) return [];
-      return [`${at}.${part}.${name} is ignored, as ${ours} is set too; remove one of them`];
-    }),
+  const fields = (["cpu", "memory"] as const).flatMap((name) =>
+    (["requests", "limits"] as const).map((part) => [part, name, kinds[name][part]] as const),
+  );
+  return [...fields, ["limits", "ephemeral-storage", "ephemeralMiB"] as const].flatMap(([part, name, ours]) =>
+    given[ours] === undefined || mapOf(given[part])[name] === undefined
+      ? []
+      : `${at}.${part}.${name} is ignored, as ${ours} is set too; remove one of them`,
   );
 }
 

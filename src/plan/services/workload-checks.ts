@@ -201,7 +201,7 @@ function resourceProblems(key: string, { resources = {} }: CheckedWorkload): Pro
       "resources.cpuLimitMillis",
       {
         value: cpuLimitMillis,
-        rule: `the request (cpuMillis) is ${cpuMillis}`,
+        rule: `the CPU request is ${cpuMillis}m`,
         fix: "set it to at least that, or remove it",
       },
     ],

@@ -439,7 +439,7 @@ test.each<[string, Scene, string | RegExp]>([
         message: "Pod ephemeral local storage usage exceeds 2Gi",
       },
     },
-    "raise services.web.resources.ephemeralMiB",
+    "raise services.web.resources.limits.ephemeral-storage",
   ],
   [
     "an eviction from a node with a full disk",

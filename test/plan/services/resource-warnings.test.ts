@@ -56,6 +56,11 @@ describe("resourceWarnings", () => {
       { resources: { cpuMillis: 200, requests: { cpu: "100m", memory: "1Gi" } } },
       [`${k}.resources.requests.cpu is ignored, as cpuMillis is set too; remove one of them`],
     ],
+    [
+      "the limit of the disk under two keys",
+      { resources: { ephemeralMiB: 512, limits: { "ephemeral-storage": "4Gi" } } },
+      [`${k}.resources.limits.ephemeral-storage is ignored, as ephemeralMiB is set too; remove one of them`],
+    ],
     ["consistent requests and limits", { resources: { requests: { memory: "1Gi" }, limits: { memory: "1Gi" } } }, []],
     ["quorum's own limit key, whose request has a documented default", { resources: { memoryLimitMiB: 4096 } }, []],
     ["nothing", {}, []],

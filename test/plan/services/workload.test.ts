@@ -230,9 +230,7 @@ describe("a service is rejected", () => {
     [
       "a limit below the request",
       { resources: { cpuMillis: 200, cpuLimitMillis: 100 } },
-      [
-        `${k}.resources.cpuLimitMillis is 100, but the request (cpuMillis) is 200; set it to at least that, or remove it`,
-      ],
+      [`${k}.resources.cpuLimitMillis is 100, but the CPU request is 200m; set it to at least that, or remove it`],
     ],
     [
       "pods that cannot be spread",
