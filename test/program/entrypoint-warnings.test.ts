@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { droppedEntrypoint } from "../../src/plan/images/index.ts";
+import { entrypointWithoutArguments, droppedEntrypoint } from "../../src/plan/images/index.ts";
 import { installedCopy } from "../support/installed-copy.ts";
 import { fakeKubectl } from "../support/served-programs.ts";
 
@@ -34,10 +34,27 @@ test("only the built stage counts, and no command that runs the entrypoint itsel
   expect(droppedEntrypoint(dockerfile, ["sh", "-c", ". /app/entrypoint.sh; migrate"], "web")).toBeUndefined();
 });
 
-test("preview warns of each job and service whose command drops the entrypoint, unless it has args", async () => {
+const server = "#!/bin/bash\n# takes no $1\nflask db upgrade && echo $?\nexec gunicorn app\n";
+
+test.each([
+  ['COPY a.py boot.sh ./\nENTRYPOINT ["./boot.sh"]', { "boot.sh": server }, "./boot.sh"],
+  ['COPY . /src\nENTRYPOINT ["tini", "--", "/src/conf/run"]', { "conf/run": server }, "/src/conf/run"],
+  ['COPY docker/boot.sh /\nENTRYPOINT ["/boot.sh"]', { "docker/boot.sh": server, "boot.sh": "" }, "/boot.sh"],
+  ['COPY docker/boot.sh /\nENTRYPOINT ["/boot.sh"]', { "docker/boot.sh": "", "boot.sh": server }, undefined],
+  ['ENTRYPOINT ["/boot.sh"]', {}, undefined],
+  ['ENTRYPOINT ["/boot.py"]', { "boot.py": "#!/usr/bin/env python\nmain()\n" }, undefined],
+  ...['exec "$@"', "exec ${*}", 'case "$1" in', ". /lib.sh", "source lib.sh", "for word; do", "[ $# = 0 ]"].map(
+    (line) => ['ENTRYPOINT ["/boot.sh"]', { "boot.sh": `#!/bin/sh\n${line}\n` }, undefined] as const,
+  ),
+])("of %j with %j, args are ignored by %s", (instructions, files: Record<string, string>, program) => {
+  expect(entrypointWithoutArguments(`FROM python\n${instructions}\n`, (path) => files[path])).toBe(program);
+});
+
+test("preview warns of each job and service whose command drops the entrypoint, and of args that the entrypoint ignores", async () => {
   await fakeKubectl();
   const { code, text } = await runInClone("preview --stack shop", {
     Dockerfile: 'FROM python:3.13\nENTRYPOINT ["/entrypoint.sh"]\n',
+    "entrypoint.sh": server,
     ".dockerignore": "**/.quorum\n",
     "Pulumi.shop.yaml": {
       edition: 5,
@@ -60,4 +77,5 @@ test("preview warns of each job and service whose command drops the entrypoint, 
     "quorum:services.worker.command",
     "quorum:jobs.count.command",
   ]);
+  expect(text.match(/\S+(?= has no effect, as \/entrypoint\.sh)/g)).toEqual(["quorum:jobs.kept.args"]);
 });

@@ -30,6 +30,34 @@ export function droppedEntrypoint(dockerfile: string, command: readonly string[]
   return isKept ? undefined : program;
 }
 
+/** How a shell script can get at its arguments. A script that it includes can too. */
+const readsArguments =
+  /\$\{?[@*#1-9]|\b(getopts|shift|source|BASH_ARGV)\b|\bfor\s+\w+\s*(;|\bdo\b|$)|(^|[\s;&|(])\.\s+\S/m;
+
+/**
+ * The script of a Dockerfile's ENTRYPOINT, if that is a shell script of the build's context which never reads its arguments.
+ *
+ * @param read gives the text of a path in the context, if there is such a file
+ */
+export function entrypointWithoutArguments(
+  dockerfile: string,
+  read: (path: string) => string | undefined,
+  target?: string,
+): string | undefined {
+  const words = (startOf(dockerfile, target).ENTRYPOINT ?? []).filter((word) => !neutral.test(fileOf(word)));
+  const [program] = words;
+  if (program === undefined || words.length > 1) return undefined;
+  const copied = instructionsOf(dockerfile)
+    .flatMap(({ keyword, text }) => (keyword === "COPY" || keyword === "ADD" ? wordsOf(text).slice(0, -1) : []))
+    .filter((source) => fileOf(source) === fileOf(program));
+  // A script that comes with its directory has the end of its path in the image.
+  const ends = program.split("/").map((_, index, parts) => parts.slice(index).join("/"));
+  const texts = (copied.length > 0 ? copied : ends).flatMap((path) => read(path) ?? []);
+  const ignoresThem = (text: string): boolean =>
+    /^#!.*\b(ba|a|da)?sh\b/.test(text) && !readsArguments.test(text.replace(/^\s*#.*/gm, ""));
+  return texts.length > 0 && texts.every(ignoresThem) ? program : undefined;
+}
+
 /** Whether the Dockerfile builds on Node's image, and has not put a script of its own in the place of that image's. */
 function isNodeScript(dockerfile: string): boolean {
   const instructions = instructionsOf(dockerfile);

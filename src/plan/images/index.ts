@@ -1,7 +1,7 @@
 export { databaseServer, type DatabaseServer, isInDirectory, mountHolding } from "./database-server.ts";
 export { type Database, type DatabaseEngine, databaseOf } from "./databases.ts";
 export { argUse } from "./build-args.ts";
-export { droppedEntrypoint } from "./entrypoint.ts";
+export { entrypointWithoutArguments, droppedEntrypoint } from "./entrypoint.ts";
 export * from "./cluster-registry.ts";
 export * from "./image-names.ts";
 export {
