@@ -6,7 +6,6 @@ import { Repository } from "../../oci/repository.ts";
 import { count, parseJson } from "../../plan/util/index.ts";
 import { describeFailure, ExitError, Interrupted } from "../../system/errors.ts";
 import { writePrivate } from "../../system/files.ts";
-import { lastLines } from "../../system/process.ts";
 import { withoutTasks } from "../../system/progress.ts";
 import type { ConfirmDeletion, Outputs, RemovalGuard, UpOptions } from "../engine.ts";
 import { withoutTag } from "../images/image-job.ts";
@@ -418,7 +417,9 @@ async function importObjects(
     const flags = ["--yes", "--skip-preview", "--protect=false", "--generate-code=false"];
     const result = await onStack(["import", "--file", path, ...flags]);
     if (result.code !== 0) {
-      log(`the import failed (${lastLines(result.stderr, 1).join("")}); up adopts the objects individually instead`);
+      // The CLI prints the errors of resources to its standard output.
+      const reason = /^\s*(error: .+)/m.exec(`${result.stdout}\n${result.stderr}`)?.[1] ?? `exit code ${result.code}`;
+      log(`the import failed (${reason}); up adopts the objects individually instead`);
       return;
     }
     await importState(onStack, withProgramInputs(await exportState(onStack), resources), settings);
