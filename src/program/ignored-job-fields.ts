@@ -1,11 +1,47 @@
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
+import { readObject, withCluster } from "./cluster/cluster-reads.ts";
+import type { StackContext } from "./context.ts";
+import { awaitedCluster, knownValue } from "./known-value.ts";
+
+/** An earlier CLI gives the replacement of a resource the old values of its ignored fields, unless these are at the top level. */
+const correctCli = ">=3.250.0";
+
+interface JobMetadata {
+  readonly name?: pulumi.Input<string>;
+  readonly namespace?: pulumi.Input<string>;
+}
 
 /**
  * Ignores the fields of a Job's template by a wildcard. For a plain path, an update by Pulumi's provider copies the live template into the
  * state, with the labels `controller-uid` and `job-name`. Its next diff fails to ignore keys with a hyphen, and replaces the Job.
+ *
+ * With an earlier CLI, nothing is ignored for a Job that does not exist, as a new run would get the image of the previous one.
  */
-export const ignoreJobFields: pulumi.ResourceTransformation = ({ type, props, opts }) => {
-  if (type !== "kubernetes:batch/v1:Job" || opts.ignoreChanges === undefined) return undefined;
-  const ignoreChanges = opts.ignoreChanges.map((path) => (/^spec(\.template)?$/.test(path) ? `${path}.*` : path));
-  return { props, opts: { ...opts, ignoreChanges } };
-};
+export function ignoreJobFields({ access }: StackContext): pulumi.ResourceTransformation {
+  const needsNewFields = async (name: string, namespace: pulumi.Input<string>): Promise<boolean> => {
+    const isCorrect = await pulumi.requirePulumiVersion(correctCli).then(
+      () => true,
+      () => false,
+    );
+    if (isCorrect) return false;
+    const within = (await knownValue(pulumi.output(namespace))) ?? "";
+    const job = { apiVersion: "batch/v1", kind: "Job", name };
+    return (
+      (await withCluster(await awaitedCluster(access), (kubectl) => readObject(kubectl, job, within))) === undefined
+    );
+  };
+  return ({ type, props, opts }) => {
+    if (type !== "kubernetes:batch/v1:Job" || opts.ignoreChanges === undefined) return undefined;
+    const ignoreChanges = opts.ignoreChanges.map((path) => (/^spec(\.template)?$/.test(path) ? `${path}.*` : path));
+    const metadata = props["metadata"] as JobMetadata;
+    // Only the name of a run changes within one resource. It can depend on a build.
+    if (pulumi.runtime.isDryRun() || !pulumi.Output.isInstance<string>(metadata.name))
+      return { props, opts: { ...opts, ignoreChanges } };
+    // The SDK reads the options only once the inputs have resolved.
+    const name = metadata.name.apply(async (known) => {
+      if (await needsNewFields(known, metadata.namespace ?? "default")) ignoreChanges.length = 0;
+      return known;
+    });
+    return { props: { ...props, metadata: { ...metadata, name } }, opts: { ...opts, ignoreChanges } };
+  };
+}

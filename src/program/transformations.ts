@@ -37,7 +37,7 @@ export function objectTransformations(
     services.collect,
     isRollback(pulumi.runtime.allConfig()) &&
       suspendJobs(Object.keys(config.jobs), keepsJobs(pulumi.runtime.allConfig())),
-    isPulumiEngine() && ignoreJobFields,
+    isPulumiEngine() && ignoreJobFields(context),
     config.measuredRequests !== undefined && useMeasuredRequests(config.measuredRequests),
     yieldToProduction(context),
     // Before the labels, so that no patch can remove those that the stack finds its objects with.

@@ -19,10 +19,15 @@ const provider = `async function apply(outs) {
   if (/ctrl-c|${broken}/.test(input)) throw new Error("the provider gives up");
   return { id: outs.metadata.name, outs };
 }
-const methods = { version: "4.34.2", create: (urn, inputs) => apply(inputs), update: (id, urn, olds, news) => apply(news) };
+const diff = async (id, urn, olds, news) => (olds.metadata.name === news.metadata.name ? {} : { changes: true, replaces: ["metadata"] });
+const methods = { version: "4.34.2", diff, create: (urn, inputs) => apply(inputs), update: (id, urn, olds, news) => apply(news) };
 require("${packageRoot}/node_modules/@pulumi/pulumi/provider/server.js").main(methods, process.argv.slice(1));`;
 
-test("under Pulumi's engine, a failed resource is rolled back and retried, and Ctrl-C leaves an unfinished release", async () => {
+const pod = { image: `busybox@sha256:${"a".repeat(64)}`, user: 1000 };
+const up = "up --yes --skip-preview";
+
+/** A stack on the fake cluster, which the packaged CLI deploys. */
+async function liveStack() {
   const { cluster } = await fakeKubectl();
   const cli = new RealCli("packaged");
   onTestFinished(() => cli.stop());
@@ -35,7 +40,6 @@ test("under Pulumi's engine, a failed resource is rolled back and retried, and C
     // A kubectl that was built for the local cluster would be preferred to the fake one.
     XDG_CACHE_HOME: temporaryDirectory(),
   };
-  const pod = { image: `busybox@sha256:${"a".repeat(64)}`, user: 1000 };
   const run = async (line: string, V: string, jobs: object = {}) => {
     const stack = {
       ...{ edition: 4, platform: "shared", controlPlane: { mode: "existing", context: "team" } },
@@ -45,11 +49,28 @@ test("under Pulumi's engine, a failed resource is rolled back and retried, and C
     await expect.poll(() => cluster.objects.map(({ kind }) => kind), { timeout: 120_000 }).not.toContain("Lease");
     return text;
   };
-  const up = "up --yes --skip-preview";
   const live = (kind: string, name: string) =>
     JSON.stringify(cluster.objects.find((object) => object.kind === kind && object.metadata.name.endsWith(name)));
 
   await run("stack init", "first");
+  return { cluster, run, live };
+}
+
+test("the new run of a job has its new command, also with a CLI that reuses ignored fields", async () => {
+  const { cluster, run } = await liveStack();
+  const jobs = () => JSON.stringify(cluster.objects.filter(({ kind }) => kind === "Job"));
+  for (const command of ["first-seed", "second-seed"]) {
+    const text = await run(up, "first", { seed: { ...pod, command: [command] } });
+    expect(jobs(), text).toContain(command);
+  }
+  const before = jobs();
+  const moved = { ...pod, command: ["second-seed"], placement: { nodeSelector: { disk: "ssd" } } };
+  expect(await run(up, "second", { seed: moved })).toContain("release 3 is deployed");
+  expect(jobs()).toBe(before);
+});
+
+test("under Pulumi's engine, a failed resource is rolled back and retried, and Ctrl-C leaves an unfinished release", async () => {
+  const { run, live } = await liveStack();
   expect(await run(up, "first")).toContain("release 1 is deployed");
 
   await run(up, "second", { seed: { ...pod, command: [broken], calls: ["web"] } });
