@@ -36,7 +36,9 @@ test("only the built stage counts, and no command that runs the entrypoint itsel
 
 const server = "#!/bin/bash\n# takes no $1\nflask db upgrade && echo $?\nexec gunicorn app\n";
 
-test.each([
+type ScriptCase = [instructions: string, files: Record<string, string>, program: string | undefined];
+
+test.each<ScriptCase>([
   ['COPY a.py boot.sh ./\nENTRYPOINT ["./boot.sh"]', { "boot.sh": server }, "./boot.sh"],
   ['COPY . /src\nENTRYPOINT ["tini", "--", "/src/conf/run"]', { "conf/run": server }, "/src/conf/run"],
   ['COPY docker/boot.sh /\nENTRYPOINT ["/boot.sh"]', { "docker/boot.sh": server, "boot.sh": "" }, "/boot.sh"],
@@ -44,9 +46,9 @@ test.each([
   ['ENTRYPOINT ["/boot.sh"]', {}, undefined],
   ['ENTRYPOINT ["/boot.py"]', { "boot.py": "#!/usr/bin/env python\nmain()\n" }, undefined],
   ...['exec "$@"', "exec ${*}", 'case "$1" in', ". /lib.sh", "source lib.sh", "for word; do", "[ $# = 0 ]"].map(
-    (line) => ['ENTRYPOINT ["/boot.sh"]', { "boot.sh": `#!/bin/sh\n${line}\n` }, undefined] as const,
+    (line): ScriptCase => ['ENTRYPOINT ["/boot.sh"]', { "boot.sh": `#!/bin/sh\n${line}\n` }, undefined],
   ),
-])("of %j with %j, args are ignored by %s", (instructions, files: Record<string, string>, program) => {
+])("of %j with %j, args are ignored by %s", (instructions, files, program) => {
   expect(entrypointWithoutArguments(`FROM python\n${instructions}\n`, (path) => files[path])).toBe(program);
 });
 
