@@ -20,6 +20,13 @@ function byCall(series: (labels: string) => string, more = ""): string {
 const responses = (labels: string, classes: string): string =>
   `envoy_cluster_upstream_rq{${labels}, response_code_class=~"${classes}"}`;
 
+/**
+ * The rate of a counter that Envoy creates with its first response, where `rate` would miss all responses before the first scrape. A counter
+ * is only known to be new if the proxies were scraped five minutes ago, and the scrape of its own did not fail then.
+ */
+export const rateFromZero = (counter: string): string =>
+  `(max_over_time(${counter}[5m]) / 300 unless ${counter} offset 5m unless on (namespace, pod) up offset 5m == 0 and on () up{job="istio-proxy"} offset 5m or rate(${counter}[5m]))`;
+
 const ofController = 'source=~"traefik|nginx"';
 
 /** Errors get the label `failed`. They are in the same query as all requests, so that both come from the same scrapes. */
@@ -29,10 +36,10 @@ const withErrors = (all: string, errors: string): string =>
 /** These read Envoy's own metrics, as only Istio's build of it has `istio_requests_total`. */
 const queries = {
   calls: withErrors(
-    byCall((labels) => `rate(${responses(labels, ".+")}[5m])`),
+    byCall((labels) => rateFromZero(responses(labels, ".+"))),
     byCall((labels) =>
       [
-        `rate(${responses(labels, "5xx")}[5m])`,
+        rateFromZero(responses(labels, "5xx")),
         ...grpcFailures.map(
           (code) => `label_replace(rate(envoy_cluster_grpc_${code}{${labels}}[5m]), "grpc", "${code}", "", "")`,
         ),
