@@ -1,14 +1,6 @@
 import { type Mapping, parseQuantity } from "../plan/objects/index.ts";
+import { resourceKeys } from "../plan/services/index.ts";
 import { resources as schema } from "./schema/containers.ts";
-
-/** quorum's keys for Kubernetes' own, each with the size of its unit. */
-const keys = {
-  "requests.cpu": ["cpuMillis", 0.001],
-  "limits.cpu": ["cpuLimitMillis", 0.001],
-  "requests.memory": ["memoryMiB", 2 ** 20],
-  "limits.memory": ["memoryLimitMiB", 2 ** 20],
-  "limits.ephemeral-storage": ["ephemeralMiB", 2 ** 20],
-} as const;
 
 /**
  * Converts Kubernetes' `requests` and `limits` to quorum's keys. Resources without a key of their own, such as GPUs,
@@ -25,9 +17,9 @@ export function respellResources(resources: Mapping, renamed: (ours: string, wri
     if (typeof amounts !== "object" || amounts === null) return resources;
     for (const [name, amount] of Object.entries(amounts)) {
       const path = `${part}.${name}`;
-      if (!Object.hasOwn(keys, path)) (remaining[part] ??= {})[name] = amount;
+      if (!Object.hasOwn(resourceKeys, path)) (remaining[part] ??= {})[name] = amount;
       else {
-        const [key, unit] = keys[path as keyof typeof keys];
+        const [key, unit] = resourceKeys[path as keyof typeof resourceKeys];
         if (own[key] !== undefined) continue;
         created[key] = inUnit(amount, unit, key);
         renamed(key, path);

@@ -18,12 +18,13 @@ interface JobMetadata {
  * With an earlier CLI, nothing is ignored for a Job that does not exist, as a new run would get the image of the previous one.
  */
 export function ignoreJobFields({ access }: StackContext): pulumi.ResourceTransformation {
+  let isCorrect: Promise<boolean> | undefined;
   const needsNewFields = async (name: string, namespace: pulumi.Input<string>): Promise<boolean> => {
-    const isCorrect = await pulumi.requirePulumiVersion(correctCli).then(
+    isCorrect ??= pulumi.requirePulumiVersion(correctCli).then(
       () => true,
       () => false,
     );
-    if (isCorrect) return false;
+    if (await isCorrect) return false;
     const within = (await knownValue(pulumi.output(namespace))) ?? "";
     const job = { apiVersion: "batch/v1", kind: "Job", name };
     return (

@@ -11,6 +11,7 @@ interface Start {
 const neutral = /^(tini(-static)?|dumb-init|catatonit|env|exec|(ba|a|da)?sh|-.*)$/;
 const script = /entrypoint|\.(ba)?sh$/i;
 const fileOf = (word: string): string => word.replace(/.*\//, "");
+const withoutNeutral = (words: readonly string[]): string[] => words.filter((word) => !neutral.test(fileOf(word)));
 
 /**
  * The program of a Dockerfile's ENTRYPOINT, if that prepares the container for another program and `command` skips it. An ENTRYPOINT that
@@ -20,7 +21,7 @@ const fileOf = (word: string): string => word.replace(/.*\//, "");
  */
 export function droppedEntrypoint(dockerfile: string, command: readonly string[], target?: string): string | undefined {
   const { ENTRYPOINT = [], CMD: [firstArgument = "-"] = [] } = startOf(dockerfile, target);
-  const words = ENTRYPOINT.filter((word) => !neutral.test(fileOf(word)));
+  const words = withoutNeutral(ENTRYPOINT);
   const isWrapper = ENTRYPOINT.at(-1) === "--" || !firstArgument.startsWith("-");
   const program = words.find((word) => script.test(word)) ?? (isWrapper ? words[0] : undefined);
   if (program === undefined) return undefined;
@@ -44,7 +45,7 @@ export function entrypointWithoutArguments(
   read: (path: string) => string | undefined,
   target?: string,
 ): string | undefined {
-  const words = (startOf(dockerfile, target).ENTRYPOINT ?? []).filter((word) => !neutral.test(fileOf(word)));
+  const words = withoutNeutral(startOf(dockerfile, target).ENTRYPOINT ?? []);
   const [program] = words;
   if (program === undefined || words.length > 1) return undefined;
   const copied = instructionsOf(dockerfile)

@@ -20,7 +20,7 @@ export {
 } from "./probes.ts";
 export { servesHttp, appProtocolOf } from "./protocol.ts";
 export { resourceWarnings } from "./resource-warnings.ts";
-export { planResources, type ResourceSettings, serviceResources } from "./resources.ts";
+export { planResources, resourceKeys, type ResourceSettings, serviceResources } from "./resources.ts";
 export {
   type AutoscaleSettings,
   hasPeers,

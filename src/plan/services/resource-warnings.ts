@@ -1,6 +1,6 @@
 import { parseQuantity } from "../objects/index.ts";
-import { listOf, mapOf } from "../util/index.ts";
-import { planResources } from "./resources.ts";
+import { listOf, mapOf, valueAt } from "../util/index.ts";
+import { planResources, resourceKeys } from "./resources.ts";
 
 /** A `resources` mapping of a stack file, with its key. */
 type KeyedResources = readonly [key: string, resources: unknown];
@@ -49,14 +49,10 @@ export function resourceWarnings(key: string, written: unknown): string[] {
 
 /** A Kubernetes field next to our own key for it, which takes precedence. */
 function duplicates([at, resources]: KeyedResources): string[] {
-  const given = mapOf(resources);
-  const fields = (["cpu", "memory"] as const).flatMap((name) =>
-    (["requests", "limits"] as const).map((part) => [part, name, kinds[name][part]] as const),
-  );
-  return [...fields, ["limits", "ephemeral-storage", "ephemeralMiB"] as const].flatMap(([part, name, ours]) =>
-    given[ours] === undefined || mapOf(given[part])[name] === undefined
+  return Object.entries(resourceKeys).flatMap(([field, [ours]]) =>
+    mapOf(resources)[ours] === undefined || valueAt(resources, field.split(".")) === undefined
       ? []
-      : `${at}.${part}.${name} is ignored, as ${ours} is set too; remove one of them`,
+      : `${at}.${field} is ignored, as ${ours} is set too; remove one of them`,
   );
 }
 

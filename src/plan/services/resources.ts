@@ -25,6 +25,15 @@ export interface PlannedResources {
   readonly ephemeralMiB: number;
 }
 
+/** quorum's keys for Kubernetes' own, each with the size of its unit. */
+export const resourceKeys = {
+  "requests.cpu": ["cpuMillis", 0.001],
+  "limits.cpu": ["cpuLimitMillis", 0.001],
+  "requests.memory": ["memoryMiB", 2 ** 20],
+  "limits.memory": ["memoryLimitMiB", 2 ** 20],
+  "limits.ephemeral-storage": ["ephemeralMiB", 2 ** 20],
+} as const;
+
 /** Lowest CPU limit by default: start-up of a runtime needs more than the service itself. */
 const minCpuLimitMillis = 1000;
 
