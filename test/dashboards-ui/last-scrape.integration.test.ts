@@ -1,14 +1,8 @@
-import { execFileSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { describe, expect, test } from "vitest";
-import { stringify } from "yaml";
-import { binaryPath } from "../../src/local/toolchain/programs.ts";
+import { describe, test } from "vitest";
 import { asOfScrape, lastScrape } from "../../src/dashboards-ui/src/last-scrape.ts";
-import { temporaryDirectory } from "../support/temporary-files.ts";
+import { promtool, testRules } from "../support/promtool.ts";
 import { isMissing } from "../support/missing-program.ts";
 
-const promtool = binaryPath("prometheus", "promtool");
 const metric = "kube_deployment_spec_replicas";
 
 /** Scrapes every 17 s, so not at the steps of a subquery: `old` is deleted after 17 s, and those from 68 s to 408 s fail. */
@@ -34,8 +28,6 @@ describe.skipIf(isMissing(promtool))("the overview's workloads", () => {
         ? [at(lastScrape, [])]
         : [at(lastScrape, [{ labels: "{}", value: scraped }]), at(asOfScrape(metric, scraped), listed)];
     const tests = [{ interval: "17s", input_series: series, promql_expr_test }];
-    const file = join(temporaryDirectory(), "workloads.test.yaml");
-    writeFileSync(file, stringify({ evaluation_interval: "1s", tests }));
-    expect(execFileSync(promtool, ["test", "rules", file], { encoding: "utf8" })).toContain("SUCCESS");
+    testRules({ evaluation_interval: "1s", tests });
   });
 });

@@ -1,14 +1,8 @@
-import { execFileSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { describe, expect, test } from "vitest";
-import { stringify } from "yaml";
+import { describe, test } from "vitest";
 import { rateFromZero } from "../../src/dashboards-ui/src/map/queries.ts";
-import { binaryPath } from "../../src/local/toolchain/programs.ts";
 import { isMissing } from "../support/missing-program.ts";
-import { temporaryDirectory } from "../support/temporary-files.ts";
+import { promtool, testRules } from "../support/promtool.ts";
 
-const promtool = binaryPath("prometheus", "promtool");
 const of = (pod: string) => `{job="istio-proxy", namespace="apps", pod="${pod}"}`;
 
 // There is a scrape each minute, and the map is read after ten. The counter has 600 at its first scrape.
@@ -26,8 +20,6 @@ describe.skipIf(isMissing(promtool))("the map's rate of responses", () => {
     ];
     const exp_samples = [{ labels: of("web"), value }];
     const promql_expr_test = [{ expr: rateFromZero("responses"), eval_time: "10m", exp_samples }];
-    const file = join(temporaryDirectory(), "counters.test.yaml");
-    writeFileSync(file, stringify({ tests: [{ interval: "1m", input_series, promql_expr_test }] }));
-    expect(execFileSync(promtool, ["test", "rules", file], { encoding: "utf8" })).toContain("SUCCESS");
+    testRules({ tests: [{ interval: "1m", input_series, promql_expr_test }] });
   });
 });

@@ -1,15 +1,9 @@
-import { execFileSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { stringify } from "yaml";
 import { metricQueries, metricsOf, evaluateCanary, analyzedCanaries } from "../../src/plan/mesh/routes/canary.ts";
-import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { temporaryDirectory } from "../support/temporary-files.ts";
+import { promtool, testRules } from "../support/promtool.ts";
 import { aCanary, aService } from "../plan/mesh/settings.ts";
 import { isMissing } from "../support/missing-program.ts";
 
-const promtool = binaryPath("prometheus", "promtool");
 const versions = { "v0.1": { weight: 100 }, "v0.2": {} };
 const [canary] = analyzedCanaries({ pricing: aService({ versions, canary: aCanary({ at: 2 }) }) });
 
@@ -41,9 +35,7 @@ describe.skipIf(isMissing(promtool))("a canary whose gRPC calls fail with HTTP s
       ],
       promql_expr_test: [...expected("new", 100), ...expected("old", 5)],
     };
-    const file = join(temporaryDirectory(), "canary.test.yaml");
-    writeFileSync(file, stringify({ evaluation_interval: "1m", tests: [tests] }));
-    expect(execFileSync(promtool, ["test", "rules", file], { encoding: "utf8" })).toContain("SUCCESS");
+    testRules({ evaluation_interval: "1m", tests: [tests] });
     const found = { new: metricsOf(500, 100, 0.1), old: metricsOf(500, 5, 0.1) };
     expect(evaluateCanary(canary, 10, found).allowed).toBe(false);
   });

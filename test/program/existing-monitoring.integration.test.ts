@@ -1,22 +1,17 @@
-import { execFileSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { describe, it } from "vitest";
 import { stringify } from "yaml";
-import { binaryPath } from "../../src/local/toolchain/programs.ts";
-import { temporaryDirectory } from "../support/temporary-files.ts";
+import { promtool, testRules } from "../support/promtool.ts";
 import { objects, prometheus } from "./existing-monitoring-stack.ts";
 import { isMissing } from "../support/missing-program.ts";
 
 describe("a stack for the cluster's Prometheus", () => {
-  const promtool = binaryPath("prometheus", "promtool");
   it.skipIf(isMissing(promtool))(
     "alerts once on its own workloads, next to another stack and other teams",
     async () => {
-      const directory = temporaryDirectory();
+      const rules: Record<string, string> = {};
       for (const name of ["shop", "blog"]) {
         const all = await objects({ existing: { prometheus } }, name);
-        writeFileSync(join(directory, `${name}.yaml`), stringify(all["PrometheusRule/quorum"]?.["spec"]));
+        rules[name] = stringify(all["PrometheusRule/quorum"]?.["spec"]);
       }
       const down = (namespace: string, deployment: string) => [
         {
@@ -58,9 +53,7 @@ describe("a stack for the cluster's Prometheus", () => {
           },
         ],
       };
-      writeFileSync(join(directory, "test.yaml"), stringify({ rule_files: ["shop.yaml", "blog.yaml"], tests: [test] }));
-      const result = execFileSync(promtool, ["test", "rules", "test.yaml"], { cwd: directory, encoding: "utf8" });
-      expect(result).toContain("SUCCESS");
+      testRules({ tests: [test] }, rules);
     },
   );
 });

@@ -1,15 +1,9 @@
-import { execFileSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { it } from "vitest";
-import { stringify } from "yaml";
 import { alertRules } from "../../../components/monitoring/alert-rules.ts";
-import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { withRelease } from "../../../src/plan/monitoring/rules/index.ts";
 import { isMissing } from "../../support/missing-program.ts";
-import { temporaryDirectory } from "../../support/temporary-files.ts";
+import { promtool, testRules } from "../../support/promtool.ts";
 
-const promtool = binaryPath("prometheus", "promtool");
 const labels =
   'namespace="apps", annotation_quorum_dev_release="release 7 (3f2a1c9)", annotation_quorum_dev_released_at="120"';
 
@@ -19,8 +13,6 @@ it.skipIf(isMissing(promtool)).each([
   ['kube_namespace_annotations{namespace="apps", annotation_quorum_dev_release="release 6"}', "release 6"],
   [`kube_namespace_annotations{${labels.replace("apps", "other")}}`, ""],
 ])("with %s, an alert has the release %j", (series, release) => {
-  const cwd = temporaryDirectory();
-  writeFileSync(join(cwd, "services.yaml"), withRelease("services", alertRules()["services"] ?? ""));
   const down = {
     exp_labels: { severity: "critical", namespace: "apps", service: "shop" },
     exp_annotations: {
@@ -41,11 +33,9 @@ it.skipIf(isMissing(promtool)).each([
     alert_rule_test: [{ eval_time: "12m", alertname: "ServiceDown", exp_alerts: [down] }],
   };
   const file = {
-    rule_files: ["services.yaml"],
     evaluation_interval: "30s",
     group_eval_order: ["quorum-services-series", "quorum-services"],
     tests: [test],
   };
-  writeFileSync(join(cwd, "test.yaml"), stringify(file));
-  execFileSync(promtool, ["test", "rules", "test.yaml"], { cwd, stdio: "pipe" });
+  testRules(file, { services: withRelease("services", alertRules()["services"] ?? "") });
 });

@@ -1,16 +1,10 @@
-import { execFileSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, it } from "vitest";
-import { stringify } from "yaml";
 import { alertRules } from "../../../components/monitoring/alert-rules.ts";
 import { scrapeRules } from "../../../src/plan/monitoring/scrape/prometheus.ts";
-import { binaryPath } from "../../../src/local/toolchain/programs.ts";
-import { temporaryDirectory } from "../../support/temporary-files.ts";
+import { testRules } from "../../support/promtool.ts";
 import { type Platform, platforms } from "../support/rules/platforms.ts";
 import type { Series } from "../support/rules/platform-series.ts";
 
-const promtool = binaryPath("prometheus", "promtool");
 const ownJobs = ["kube-state-metrics", "prometheus"];
 /** As in a stack on an existing cluster. */
 const configured = scrapeRules({
@@ -40,12 +34,7 @@ function testOf(series: Series, expected: readonly { readonly at: number; readon
 }
 
 function run(tests: readonly object[]): void {
-  const directory = temporaryDirectory();
-  const rules = { ...alertRules(), "configured-scrapes": configured };
-  for (const [name, text] of Object.entries(rules)) writeFileSync(join(directory, `${name}.yaml`), text);
-  const file = { rule_files: Object.keys(rules).map((name) => `${name}.yaml`), evaluation_interval: "1m", tests };
-  writeFileSync(join(directory, "platform.test.yaml"), stringify(file));
-  execFileSync(promtool, ["test", "rules", "platform.test.yaml"], { cwd: directory, stdio: "pipe", encoding: "utf8" });
+  testRules({ evaluation_interval: "1m", tests }, { ...alertRules(), "configured-scrapes": configured });
 }
 
 describe("all rules, on series of", () => {
