@@ -90,7 +90,9 @@ export async function install(findMissing: () => string[], log: (line: string) =
   await withoutServices(async () => {
     // Makes systemctl treat the machine as offline, so that package scripts cannot start services with it.
     const env = { DEBIAN_FRONTEND: "noninteractive", SYSTEMD_OFFLINE: "1" };
-    await run("apt-get", ["install", "-y", "--no-remove", "--no-install-recommends", ...missing], { logFile, env });
+    // A new machine often installs its updates at this time.
+    const options = ["-y", "--no-remove", "--no-install-recommends", "-o", "DPkg::Lock::Timeout=600"];
+    await run("apt-get", ["install", ...options, ...missing], { logFile, env });
   }, log);
   const stillMissing = findMissing();
   // Some missing packages only become apparent after others are installed.

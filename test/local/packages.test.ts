@@ -42,7 +42,7 @@ describe("installed packages", () => {
     const { missing, called } = machine();
     const output: string[] = [];
     await install(missing, (line) => output.push(line));
-    expect(called()).toMatch(/^apt-get install -y .*openssh-server offline=1$/m);
+    expect(called()).toMatch(/^apt-get install -y .*-o DPkg::Lock::Timeout=600 .*openssh-server offline=1$/m);
     expect(called()).toMatch(/^systemctl disable ssh\.service ssh\.socket$/m);
     expect(output.at(-1)).toMatch(/services are not started .*: ssh\.service ssh\.socket$/);
   });

@@ -34,7 +34,7 @@ const packages: Readonly<Record<string, string>> = {
 
 /** Installs the test tools. @throws with the missing tools if it cannot install them */
 export async function installTestTools(log: (line: string) => void): Promise<void> {
-  // Test files run in parallel, and a second apt-get would fail instead of waiting.
+  // Test files run in parallel, and only one of them may update the package lists.
   await withLock(join(ensureDir(cacheDir), "test-tools.lock"), () =>
     install(
       () =>
