@@ -4,7 +4,7 @@ import { type BuildInputs, resolveContexts } from "../../../components/image/con
 import { ignoreRules } from "../../../components/image/ignore-rules.ts";
 import { readTextFile } from "../../config/text-file.ts";
 import { contextsOf } from "../../engine/images/image-job.ts";
-import { list, mapOf, valueAt } from "../../plan/util/index.ts";
+import { list, mapOf, parseDockerIgnore, valueAt } from "../../plan/util/index.ts";
 import { copiedEnvFiles, type WrittenBuild } from "../../program/env-in-context.ts";
 import { ignoreFileOf } from "../../program/state-in-context.ts";
 import { pathFrom } from "../../system/files.ts";
@@ -120,6 +120,10 @@ export function copiedHistories(project: string, images: unknown): string[] {
   return [...new Set(notes)];
 }
 
+/** A Dockerfile has the wildcards of a .dockerignore file. A pattern only counts as naming a hidden file if it has the dot itself. */
+const matches = (path: string, pattern: string): boolean =>
+  (!path.startsWith(".") || pattern.startsWith(".")) && parseDockerIgnore(pattern).ignores(path);
+
 /** Whether an instruction has the name of an env file, or a pattern for such files. */
 function namesFile(dockerfile: string, path: string): boolean {
   const words = dockerfile
@@ -127,8 +131,7 @@ function namesFile(dockerfile: string, path: string): boolean {
     .replace(/\$(\{[^}]*\}|\w+)/g, "*")
     .split(/[\s"',;=[\]()]+/);
   return words.some(
-    (word) =>
-      word.includes("env") && posix.matchesGlob(posix.basename(path), posix.basename(word)) && !word.endsWith("/*"),
+    (word) => word.includes("env") && matches(posix.basename(path), posix.basename(word)) && !word.endsWith("/*"),
   );
 }
 
@@ -141,7 +144,7 @@ function isUsed(name: string, dockerfile: string): boolean {
   return [...inputs, ...mounted]
     .map((source) => posix.join(source, "."))
     .some((path) =>
-      path === "." ? !envFileNames.includes(name) : `${path}/`.startsWith(`${name}/`) || posix.matchesGlob(name, path),
+      path === "." ? !envFileNames.includes(name) : `${path}/`.startsWith(`${name}/`) || matches(name, path),
     );
 }
 
