@@ -15,6 +15,7 @@ import {
   shortDigest,
   unpinnableLines,
   unresolvedLines,
+  withWrittenDigests,
   writeDigests,
 } from "./stack-digests.ts";
 
@@ -41,15 +42,14 @@ export async function pinTags(run: Run): Promise<Run> {
   return { ...run, stack: run.stack.reload() };
 }
 
-/** Says what `pinTags` would write, as the changes of a preview do not include it. */
-export async function previewPins(run: Run): Promise<void> {
-  const { options, log } = run;
+/** Says what `pinTags` would write. @returns the run with those digests, as a stack that requires them is not valid without */
+export async function previewPins(run: Run): Promise<Run> {
+  const { stack, log } = run;
   const { pinned } = await resolveTags(run);
-  if (pinned.length === 0) return;
+  if (pinned.length === 0) return run;
   const names = list([...new Set(pinned.map(({ tagged }) => tagged))]);
-  log(
-    `up first adds the digest of ${names} to ${list([...new Set(pinned.map(({ file }) => basename(file)))])}; to preview that too: npx quorum pull --stack ${options.stack}`,
-  );
+  log(`up first adds the digest of ${names} to ${list([...new Set(pinned.map(({ file }) => basename(file)))])}`);
+  return { ...run, stack: stack.with({ rewrite: (sections) => withWrittenDigests(sections, pinned) }) };
 }
 
 interface Pins {

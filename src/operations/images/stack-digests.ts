@@ -1,7 +1,16 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { isAlias, isMap, isScalar, isSeq, type Scalar } from "yaml";
 import { type NamedImage, parseImage } from "../../plan/images/index.ts";
-import { aliasTargets, list, parseYamlDocument, stringsIn } from "../../plan/util/index.ts";
+import type { Mapping } from "../../plan/objects/index.ts";
+import {
+  aliasTargets,
+  isMapping,
+  list,
+  mapOf,
+  mapValues,
+  parseYamlDocument,
+  stringsIn,
+} from "../../plan/util/index.ts";
 import type { StackSource } from "../../engine/stack-file/read-stack.ts";
 import { readTextFile } from "../../config/text-file.ts";
 import { writeAtomically } from "../../system/files.ts";
@@ -67,6 +76,17 @@ function mayHaveImages(path: readonly string[], key: string): boolean {
   const isEntryName = path.length === 2 || (path.length === 4 && path[3] === "versions");
   const hasFiles = key === "config" && !path[1]?.endsWith("charts");
   return isEntryName || !(freeNames.test(key) || hasFiles);
+}
+
+/** The sections of a stack as they will be once `writeDigests` has written these images. */
+export function withWrittenDigests(sections: Mapping, images: readonly TaggedImage[]): Mapping {
+  const pinned = new Map<unknown, string>(images.map((image) => [image.tagged, writtenForm(image)]));
+  const walk = (value: unknown, path: readonly string[]): unknown => {
+    if (Array.isArray(value)) return value.map((item) => walk(item, path));
+    if (!isMapping(value)) return path.at(-1) === "image" ? (pinned.get(value) ?? value) : value;
+    return mapValues(value, (item, key) => (mayHaveImages(path, key) ? walk(item, [...path, key]) : item));
+  };
+  return mapOf(walk(sections, ["config"]));
 }
 
 function rangeOf({ value, range, type }: Scalar, text: string): Omit<TaggedImage, "file"> | undefined {

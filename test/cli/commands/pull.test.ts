@@ -166,10 +166,18 @@ describe("a tag without a digest", () => {
     expect([await run(), await run(previewPins), hub.asked, readFileSync(file, "utf8")]).toEqual([[], [], [], first]);
     writeFileSync(file, stackText(services()));
     expect(await run(pinTags, "--target", "Deployment/pinned")).toEqual([]);
-    expect(await run(previewPins)).toEqual([
-      `up first adds the digest of ${hub.host}/web:1 to stack.yaml; to preview that too: npx quorum pull --stack dev`,
-    ]);
+    expect(await run(previewPins)).toEqual([`up first adds the digest of ${hub.host}/web:1 to stack.yaml`]);
     expect(readFileSync(file, "utf8")).toBe(stackText(services()));
+  });
+
+  it("is previewed as up will pin it, also in a stack that requires digests", async () => {
+    hub.image("web", "1", ["first"]);
+    const withVariable = `${services()}\n    other: { like: web, env: { image: "${hub.host}/web:1" } }`;
+    writeFileSync(file, stackText(withVariable, { images: ", digests: required" }));
+    const given = createRun(readOptions("preview", ["--config-file", file]), () => undefined);
+    expect(() => given.stack.config()).toThrow("requires a digest");
+    const previewed = (await previewPins(given)).stack.config().services;
+    expect(previewed).toEqual((await pinTags(given)).stack.config().services);
   });
 
   it("is unchanged if its registry is unreachable", async () => {
