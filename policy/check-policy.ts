@@ -137,12 +137,15 @@ export function refusals({ violations }: PolicyReport): Violation[] {
   return violations.filter(({ level }) => level === "mandatory");
 }
 
+/** A one-off job's Job gets a new name with each image, and has a provisional one until that is built. */
+export const withoutRun = (object: string): string => object.replace(/^(Job .*[^*])-([0-9a-f]{10}|after-up)$/, "$1");
+
 /** If an object's namespace is not known yet, only the rest of its name is matched. */
 function matcher({ object, field }: PolicyException): (finding: Finding & Pick<Violation, "key">) => boolean {
-  const ofObject = glob(object);
-  const anyAddress = glob(object.replace(/ [^/]+\//, ` ${unknownNamespace}/`));
+  const pattern = withoutRun(object);
+  const ofObject = [glob(pattern), glob(pattern.replace(/ [^/]+\//, ` ${unknownNamespace}/`))];
   const ofField = field === undefined ? undefined : glob(field);
   return (item) =>
-    (ofObject.test(item.object) || anyAddress.test(item.object)) &&
+    ofObject.some((each) => each.test(item.object) || each.test(withoutRun(item.object))) &&
     (ofField === undefined || ofField.test(item.field) || (item.key !== undefined && ofField.test(item.key)));
 }

@@ -44,6 +44,7 @@ export function policyFacts(config: Config, stack: string): PolicyFacts {
     given: Object.entries({ services, jobs, manifests, charts }).flatMap(([section, all]) =>
       givenFields(section, all, config.namespaces),
     ),
+    podSecurityFrom: config.podSecurityFrom,
     outbound: outboundFacts(config),
     patches,
     plainSecrets: config.plainSecrets,

@@ -15,8 +15,23 @@ export const restrictedSecurity: StackRule = {
   scope: "object",
   description:
     "Pods comply with Pod Security `restricted`, and their namespaces enforce it, which limits container escapes.",
-  check: (input) => [...namespaceFindings(input), ...podsOf(input).flatMap((pod) => findingsOf(pod, input))],
+  check: (input) => [
+    ...namespaceFindings(input),
+    ...withoutInheritedLevels(
+      podsOf(input).flatMap((pod) => findingsOf(pod, input)),
+      input,
+    ),
+  ],
 };
+
+/** A level is reported, or excepted, where the stack file sets it, and not again for each worker and job that is `like` that service. */
+function withoutInheritedLevels(findings: readonly Finding[], { facts }: PolicyInput): Finding[] {
+  const reported = new Set(findings.map(({ key }) => key));
+  const inherited = Object.entries(facts.podSecurityFrom ?? {}).flatMap(([heir, service]) =>
+    reported.has(`${service}.podSecurity`) ? `${heir}.podSecurity` : [],
+  );
+  return findings.filter(({ key = "" }) => !inherited.includes(key));
+}
 
 function namespaceFindings({ facts, resources }: PolicyInput): Finding[] {
   return objectsOf({ facts, resources }, "Namespace").flatMap((namespace) => {

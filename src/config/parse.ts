@@ -75,6 +75,8 @@ export interface Config extends Omit<Sections, "requestedParts" | "scrapeJobs"> 
   readonly prepared?: boolean;
   /** Keys of the volumes, manifests and charts that say `backup: false`, which is also the default. */
   readonly withoutBackup: readonly string[];
+  /** By the key of each service or job that takes its `podSecurity` from another service, the key of that one. */
+  readonly podSecurityFrom: Readonly<Record<string, string>>;
   readonly images: Omit<Images, "builds"> & {
     readonly builds: ReturnType<typeof completeBuilds>;
     readonly catalog: ImageCatalog;
@@ -169,6 +171,7 @@ export function parseConfig(given: Raw, options: ParseOptions = {}): Config {
     ...(raw["ephemeral"] === true && { ephemeral: true }),
     ...(isMapping(raw["ephemeral"]) && { ephemeral: true, prepared: all.namespaces.apps === preparedNamespace() }),
     withoutBackup: withoutBackup(raw),
+    podSecurityFrom: podSecurityFrom(raw),
     warnings: [...warnings, ...rawConfigWarnings(raw), ...databaseWarnings(known), ...plainClientWarnings(known)],
     dataWarnings: [...ignoredBackups(raw), ...databaseWarnings(known)],
     plainSecrets: plainSecrets({ raw, secretSections, encrypted: options.encrypted }),
@@ -322,7 +325,7 @@ type Known = Omit<Sections, "requestedParts" | "scrapeJobs">;
 function withDefaults(
   all: Known,
   more: Pick<Config, "owner" | "policy"> & { readonly catalog: ImageCatalog; readonly edition: number | undefined },
-): Omit<Config, "edition" | "withoutBackup" | "warnings" | "plainSecrets"> {
+): Omit<Config, "edition" | "withoutBackup" | "podSecurityFrom" | "warnings" | "plainSecrets"> {
   const { images, storage, mesh, controlPlane } = all;
   const { owner, policy, catalog, edition } = more;
   const local = isLocal(controlPlane);
@@ -395,13 +398,25 @@ function withSecrets(security: Security, needed: SecretsByNamespaceRole): Securi
   return { ...security, generatedSecrets: { ...security.generatedSecrets, ...Object.fromEntries(own) } };
 }
 
+const entriesOf = (key: string, all: unknown): (readonly [string, Raw])[] =>
+  Object.entries(mapOf(all)).map(([name, item]) => [`${key}.${name}`, mapOf(item)]);
+
+const inSections = (raw: Raw, ...names: string[]): (readonly [string, Raw])[] =>
+  names.flatMap((name) => entriesOf(`quorum:${name}`, raw[name]));
+
 function withoutBackup(raw: Raw): string[] {
-  const entriesOf = (key: string, all: unknown) =>
-    Object.entries(mapOf(all)).map(([name, item]) => [`${key}.${name}`, mapOf(item)] as const);
-  const inSections = (...names: string[]) => names.flatMap((name) => entriesOf(`quorum:${name}`, raw[name]));
-  const volumes = inSections("services", "jobs").flatMap(([key, item]) => entriesOf(`${key}.volumes`, item["volumes"]));
-  return [...volumes, ...inSections("manifests", "charts")].flatMap(([key, { backup }]) =>
+  const workloads = inSections(raw, "services", "jobs");
+  const volumes = workloads.flatMap(([key, item]) => entriesOf(`${key}.volumes`, item["volumes"]));
+  return [...volumes, ...inSections(raw, "manifests", "charts")].flatMap(([key, { backup }]) =>
     backup === false ? [key] : [],
+  );
+}
+
+function podSecurityFrom(raw: Raw): Config["podSecurityFrom"] {
+  return Object.fromEntries(
+    inSections(raw, "services", "jobs").flatMap(([key, { like, podSecurity }]) =>
+      typeof like === "string" && podSecurity === undefined ? [[key, `quorum:services.${like}`]] : [],
+    ),
   );
 }
 

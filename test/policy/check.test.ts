@@ -30,6 +30,22 @@ const except = (changes: Partial<PolicyException> = {}): Partial<PolicySettings>
   exceptions: [{ rule: "probes", object: "Deployment apps/bare", reason, ...changes }],
 });
 
+it.each(["seed-after-up", "seed-0123456789", "seed-*", "seed"])(
+  "the exception for Job %s covers each run of that job",
+  (name) => {
+    const unpinned = deployment({ image: "nginx:latest" }, {}, "seed");
+    const jobs = ["seed-after-up", "seed-e3cdf78fa1", "other-e3cdf78fa1"].map((each) => ({
+      ...unpinned,
+      kind: "Job",
+      metadata: { ...unpinned.metadata, name: each },
+    }));
+    const { violations } = check(except({ rule: "pinned-images", object: `Job apps/${name}` }), jobs);
+    expect(violations.flatMap(({ rule, object }) => (rule === "pinned-images" ? object : []))).toEqual([
+      "Job apps/other-e3cdf78fa1",
+    ]);
+  },
+);
+
 describe("levels", () => {
   it("are mandatory in prod and advisory elsewhere, unless the stack file sets them", () => {
     expect(levelOf("probes", none, { stack: "prod" })).toBe("mandatory");

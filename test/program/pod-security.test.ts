@@ -215,4 +215,24 @@ describe("the policy", () => {
     );
     expect(refused && [violationLine(refused)]).toEqual(told);
   });
+
+  it("needs no further exception for a worker or a job that inherits its level", async () => {
+    const web = { image, user: "root", podSecurity: "baseline" };
+    const exceptions = [{ rule: "restricted-security", object: "Deployment apps-baseline/web", reason: "imported" }];
+    const reported = async (services: object) => {
+      const sections = sectionsOf(services, {
+        edition: 5,
+        jobs: { migrate: { like: "web", before: ["web"] }, nightly: { like: "web", schedule: "@daily" } },
+      });
+      const resources = objectsOf(await runProgram(sections)).map((object) => ({ object }));
+      const facts = policyFacts(parseConfig(sections), "prod");
+      const { violations } = checkPolicy({ facts, resources }, { mandatory: [], exceptions }, "2026-11-23");
+      return violations.filter(({ rule }) => rule === "restricted-security").map(({ key }) => key);
+    };
+    expect(await reported({ web, worker: { like: "web" } })).toEqual([]);
+    const told = ["quorum:services.worker.podSecurity"];
+    expect(await reported({ web, worker: { like: "web", podSecurity: "privileged" } })).toEqual(told);
+    // No exception has accepted root for a service that does not run as root itself.
+    expect(await reported({ web: { ...web, user: 1000 }, worker: { like: "web", user: "root" } })).toEqual(told);
+  });
 });

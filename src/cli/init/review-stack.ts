@@ -1,5 +1,5 @@
 import { appendFileSync } from "node:fs";
-import { isProduction, refusals } from "../../../policy/check-policy.ts";
+import { isProduction, refusals, withoutRun } from "../../../policy/check-policy.ts";
 import { violationLine } from "../../../policy/format.ts";
 import type { Config } from "../../config/parse.ts";
 import { evaluateRender } from "../../engine/session/enforce-policy.ts";
@@ -25,7 +25,9 @@ export async function reviewStack(name: string, file: string, log: Log): Promise
   const accepted = rendered?.violations ?? [];
   for (const violation of accepted.filter(({ rule }) => rule !== "backups"))
     log(`warning: accepted in quorum:policy.exceptions: ${violationLine(violation)}`);
-  const unique = new Map(accepted.map(({ rule, object }) => [`${rule} ${object}`, { rule, object }]));
+  const unique = new Map(
+    accepted.map(({ rule, object }) => [`${rule} ${object}`, { rule, object: withoutRun(object) }]),
+  );
   const exceptions = [...unique.values()].map((item) => ({
     ...item,
     reason: item.rule === "backups" ? "backups are not set up yet" : "the app was imported like this",
