@@ -4,7 +4,7 @@ import { type ManifestSource, type ManifestSourceSettings, namespaceRoleOf } fro
 import { readManifests, withScopes } from "../plan/manifests/index.ts";
 import { type ChartPlan, newestKubernetes } from "../plan/objects/index.ts";
 import { type Problem, problemAt } from "../plan/util/index.ts";
-import { renderChart } from "../../components/platform/chart.ts";
+import { type ChartArgs, renderChart } from "../../components/platform/chart.ts";
 import type { Config } from "./load-config.ts";
 import type { ValuePath } from "../config/encrypted.ts";
 import { Interrupted } from "../system/errors.ts";
@@ -39,6 +39,16 @@ interface LoadedManifestSources {
 
 /** Every cluster has it, but helm does not assume that. */
 const aggregationApi = "apiregistration.k8s.io/v1";
+
+const pinnedCharts = new Map<string, ChartPlan>();
+
+/** One deployment reads its charts up to five times, and helm takes seconds for cert-manager. Values can be secret, so no file has them. */
+function renderPinned(name: string, args: ChartArgs): ChartPlan {
+  const key = JSON.stringify([name, args]);
+  const plan = pinnedCharts.get(key) ?? renderChart(name, args);
+  pinnedCharts.set(key, plan);
+  return structuredClone(plan);
+}
 
 /** The objects of manifests and charts, as they were written. */
 export async function readManifestSources({
@@ -85,7 +95,7 @@ export async function readManifestSources({
         ? { chart: resolve(projectRoot, chart) }
         : await savedChart({ chart, repository, version }, key === acmeKey ? certManagerModuleChart : undefined);
       const render = (given: typeof values) =>
-        renderChart(name, {
+        (inProject || version === undefined ? renderChart : renderPinned)(name, {
           helm,
           ...location,
           values: given,

@@ -95,9 +95,14 @@ export function readStack(workspace: Workspace, options: StackOptions): PulumiCo
   };
 }
 
-/** A deployment asks this dozens of times, so a file without the key is not parsed again. */
-const hasEnvironment = ({ text, file }: StackSource): boolean =>
-  /environment["']?\s*:/.test(text) && parseMap(text, file)["environment"] !== undefined;
+const withEnvironment = new WeakMap<StackSource, boolean>();
+
+/** A deployment asks this hundreds of times, so the file is parsed only for the first. */
+function hasEnvironment(source: StackSource): boolean {
+  const has = withEnvironment.get(source) ?? parseMap(source.text, source.file)["environment"] !== undefined;
+  withEnvironment.set(source, has);
+  return has;
+}
 
 /** A stack's sections with the values that the CLI reports for a stack with environments, which include those of its own file. */
 export function withEnvironments(
