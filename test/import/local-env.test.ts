@@ -134,6 +134,17 @@ it.each([
   );
 });
 
+it.each([
+  ["COPY app /app", true],
+  ["RUN --mount=type=cache,target=/cache make", true],
+  ["COPY . .", false],
+  ["COPY .git/HEAD /", false],
+  ["RUN --mount=target=. make", false],
+])("with %s, that the Git history is kept out of the context is %s", async (line, isExcluded) => {
+  const { root } = await imported("dev", { Dockerfile: `FROM scratch\nUSER 1000\n${line}\n`, ".dockerignore": "" }, {});
+  expect(readFileSync(join(root, ".dockerignore"), "utf8").split("\n").includes(".git")).toBe(isExcluded);
+});
+
 it("untracked env files are kept out of the image, and each later one gets a warning until it is ignored", async () => {
   const tracked = { Dockerfile: `${Dockerfile}COPY build.env /\n`, ".dockerignore": ".env\n", ".env.test": "A=1" };
   const names = [".env", ".env.production", "api/.env", "config/web.env", ".env.example", "build.env"];

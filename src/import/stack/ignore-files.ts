@@ -47,7 +47,9 @@ function contextsIn(project: string, images: unknown) {
     const copies = (paths.append ?? []).filter((line) => line.startsWith("COPY "));
     return contextsOf({ context, dockerfile, additionalContexts, args: {} }).map((sent) => {
       const isAppended = copies.some((line) => line.includes(" --from=") === (sent.dockerfile !== dockerfile));
-      return { ...sent, below: pathFrom(sent.context, project), text: readTextFile(dockerfile), isAppended };
+      const text = readTextFile(dockerfile);
+      const uses = (name: string): boolean => isUsed(name, text, paths.target);
+      return { ...sent, below: pathFrom(sent.context, project), text, uses, isAppended };
     });
   });
 }
@@ -61,7 +63,8 @@ function contextsIn(project: string, images: unknown) {
  * @returns messages for the user
  */
 export function keepOutOfBuilds(project: string, images: unknown, hidden: readonly string[] = []): string[] {
-  return contextsIn(project, images).flatMap(({ context, dockerfile, below, text, isAppended }) => {
+  const all = contextsIn(project, images);
+  return all.flatMap(({ context, dockerfile, below, text, uses, isAppended }) => {
     const rules = ignoreRules(context, dockerfile);
     const own = [
       ".quorum",
@@ -75,11 +78,14 @@ export function keepOutOfBuilds(project: string, images: unknown, hidden: readon
     // The authors of the Dockerfile did not expect its whole context to be copied.
     const inside = hidden.map((path) => pathFrom(context, path)).filter((path) => /^(?!\.\.)[\w. /-]+$/.test(path));
     const secrets = [...new Set([...envFileNames, ".git", ...inside])].filter(
-      (name) => isAppended && (inside.includes(name) || existsSync(join(context, name))) && !isUsed(name, text),
+      (name) => isAppended && (inside.includes(name) || existsSync(join(context, name))) && !uses(name),
     );
-    const lines = [...(below.startsWith("..") ? [] : ofProject), ...secrets].filter(
-      (line) => !rules.ignores(line.replace("*", "x").replace("?", "m")),
-    );
+    // Even a history that is not copied changes the context's hash, and so starts a build for each commit and each clone.
+    const hasUnusedHistory =
+      existsSync(join(context, ".git")) && !all.some((each) => each.context === context && each.uses(".git"));
+    const lines = [
+      ...new Set([...(below.startsWith("..") ? [] : ofProject), ...secrets, ...(hasUnusedHistory ? [".git"] : [])]),
+    ].filter((line) => !rules.ignores(line.replace("*", "x").replace("?", "m")));
     const ignoreFile = ignoreFileOf(context, dockerfile);
     return append(project, ignoreFile, lines);
   });
@@ -112,8 +118,8 @@ export function keepEnvOutOfBuilds(project: string, images: unknown): string[] {
 
 /** Names the Git histories that get into an image. They are not excluded, as builds derive versions from them without saying so. */
 export function copiedHistories(project: string, images: unknown): string[] {
-  const notes = contextsIn(project, images).flatMap(({ context, dockerfile, text }) =>
-    existsSync(join(context, ".git")) && isUsed(".git", text) && !ignoreRules(context, dockerfile).ignores(".git")
+  const notes = contextsIn(project, images).flatMap(({ context, dockerfile, uses }) =>
+    existsSync(join(context, ".git")) && uses(".git") && !ignoreRules(context, dockerfile).ignores(".git")
       ? `the build copies .git, with the whole history; unless it needs that, add .git to ${relative(project, ignoreFileOf(context, dockerfile))}`
       : [],
   );
@@ -136,9 +142,13 @@ function namesFile(dockerfile: string, path: string): boolean {
 }
 
 /** Whether a Dockerfile reads a path of its context. A `.env` that only comes with all files is mounted instead. */
-function isUsed(name: string, dockerfile: string): boolean {
-  const { inputs, copies } = builtStage(dockerfile);
-  const mounted = [...dockerfile.matchAll(/--mount=\S*\b(?:source|src)=([^\s,]+)/g)].map(([, path = ""]) => path);
+function isUsed(name: string, dockerfile: string, target: string | undefined): boolean {
+  const { inputs, copies } = builtStage(dockerfile, { target });
+  // A bind mount without a source has the whole context.
+  const mounted = [...dockerfile.matchAll(/--mount=(\S+)/g)].flatMap(
+    ([, mount = ""]) =>
+      /\b(?:source|src)=([^,]+)/.exec(mount)?.[1] ?? (/\btype=(?!bind)|\bfrom=/.test(mount) ? [] : "."),
+  );
   const ofStages = copies.flatMap(({ sources, isFromContext }) => (isFromContext ? [] : sources));
   if (envFileNames.includes(name) && ofStages.some((path) => posix.basename(path) === name)) return true;
   return [...inputs, ...mounted]
