@@ -93,14 +93,14 @@ export async function deleteJob(kubectl: Kubectl, job: KubeObject, timeoutSecond
   await kubectl.waitUntilGone([identityOf(job)], timeoutSeconds);
 }
 
-/** Creates a Job in place of a failed one. It keeps the field manager, so that the engine or GitOps tool can still update it. */
-export async function replaceFailed(
+/** Creates a Job in place of one that is not active. It keeps the field manager, so that the engine or GitOps tool can still update it. */
+export async function replaceJob(
   kubectl: Kubectl,
-  failed: KubeObject,
+  earlier: KubeObject,
   job: KubeObject,
   timeoutSeconds: number,
 ): Promise<void> {
-  await deleteJob(kubectl, failed, timeoutSeconds);
-  const [manager = "quorum"] = appliersOf(failed);
+  await deleteJob(kubectl, earlier, timeoutSeconds);
+  const [manager = "quorum"] = appliersOf(earlier);
   await kubectl.apply([job], { dryRun: false, manager });
 }

@@ -7,7 +7,7 @@ import {
   trueCondition,
 } from "../../engine/kubernetes/live-fields.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
-import { replaceFailed } from "../../engine/planner/failed-jobs.ts";
+import { replaceJob } from "../../engine/planner/failed-jobs.ts";
 import { withoutGeneratedFields } from "../../engine/planner/one-off.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { namespaceRoleOf } from "../../plan/calls/index.ts";
@@ -19,16 +19,16 @@ import { startRun } from "./start-run.ts";
 /** Deploys the settings of a failed one-off job if they have changed, and waits until it has succeeded. @returns whether they had */
 export type DeployChanged = (failed: KubeObject) => Promise<boolean>;
 
-/** The pods of a failed Job have ended, so its deletion is quick. */
+/** The pods of a Job that is not active have ended, so its deletion is quick. */
 const deletionSeconds = 300;
 const repeatToFollow = "run the command again before it ends to follow it";
 
 /**
- * Runs a job with a schedule now, or repeats a failed one without, and prints its log until it ends. A run that is active and that the
- * job's rules do not allow another beside is followed instead.
+ * Runs a job with a schedule now, or repeats a migration or a failed job, and prints its log until it ends. A run that is active and that
+ * the job's rules do not allow another beside is followed instead.
  *
  * @returns 0, or 1 if the run failed
- * @throws if the job does not exist, or is neither
+ * @throws if the job does not exist, or is none of these
  */
 export async function runJob(run: JobRun, name: string, deployChanged: DeployChanged): Promise<number> {
   const job = Object.hasOwn(run.jobs, name) ? run.jobs[name] : undefined;
@@ -59,11 +59,18 @@ async function runOnce(run: JobRun, namespace: string, name: string, deployChang
     log(`following Job ${titleOf(last)}, which is already running`);
     return followRun(run, name, last, repeatToFollow);
   }
-  if (last === undefined || trueCondition(last, "Failed") === undefined)
+  const hasFailed = last !== undefined && trueCondition(last, "Failed") !== undefined;
+  // A migration skips what it has already applied, and a database that was restored or loaded may lack some of that.
+  const isMigration = (run.jobs[name]?.before.length ?? 0) > 0;
+  if (last === undefined && isMigration)
+    throw new Error(
+      `migration "${name}" has no Job to repeat; deploy it with npx quorum up, or if its ttlSeconds has deleted the Job, run its command with npx quorum run`,
+    );
+  if (last === undefined || !(hasFailed || isMigration))
     throw new Error(
       `job "${name}" has no schedule: it runs once for each configuration, and again only if it has failed; change it, and npx quorum up runs it again`,
     );
-  if (await deployChanged(last)) {
+  if (hasFailed && (await deployChanged(last))) {
     log(`Job ${titleOf((await runsOf(kubectl, namespace, name))[0] ?? last)} succeeded`);
     return true;
   }
@@ -72,7 +79,7 @@ async function runOnce(run: JobRun, namespace: string, name: string, deployChang
   const annotations = withoutKeys(annotationsOf(last), lastLinesAnnotation);
   const copy = { name: metadata.name, namespace, labels: metadata.labels ?? {}, annotations };
   const spec = withoutKeys(withoutGeneratedFields(last), "suspend");
-  await replaceFailed(kubectl, last, { apiVersion, kind, metadata: copy, spec }, deletionSeconds);
+  await replaceJob(kubectl, last, { apiVersion, kind, metadata: copy, spec }, deletionSeconds);
   return followRun(run, name, (await getOne(kubectl, "job", namespace, metadata.name)) ?? last, repeatToFollow);
 }
 

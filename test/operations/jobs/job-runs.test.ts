@@ -23,7 +23,12 @@ vi.mock("../../../src/system/process.ts", async (original) => ({ ...(await origi
 const now = new Date("2026-11-23T00:20:30Z");
 const manual = runName("wake", now);
 const job = (settings: object) => completeJob(jobSchema.parse({ image: "app", ...settings }));
-const jobs = { wake: job({ schedule: "@daily" }), late: job({ schedule: "@daily" }), pi: job({}) };
+const jobs = {
+  wake: job({ schedule: "@daily" }),
+  late: job({ schedule: "@daily" }),
+  pi: job({}),
+  migrate: job({ before: ["web"] }),
+};
 const namespaces = completeNamespaces(namespacesSchema.parse({}));
 
 /** A user of the cluster. */
@@ -176,6 +181,36 @@ describe("the log", () => {
   });
 });
 
+describe.each([
+  ["has succeeded", {}, { conditions: [{ type: "Complete", status: "True" }] }],
+  ["a rollback or a new secret has suspended", { suspend: true }, {}],
+])("of the jobs without a schedule that %s", (_, spec, status) => {
+  function userWith(name: string) {
+    const cluster = new JobCluster();
+    const metadata = { labels: { "quorum.dev/job": name } };
+    cluster.put(object("Job", `${name}-1`, { metadata, spec: { template: {}, ...spec }, status }));
+    const applied: KubeObject[] = [];
+    const apply = async (objects: KubeObject[]) => {
+      applied.push(...objects);
+      cluster.end(cluster.put(objects[0]!).metadata.name, "Complete");
+    };
+    const kubectl = Object.assign(cluster.kubectl, { apply, waitUntilGone: () => Promise.resolve() });
+    const { run } = userOf(cluster, { kubectl });
+    return { applied, repeat: () => runJob(run, name, () => Promise.reject(new Error("the checkout is deployed"))) };
+  }
+
+  test("a migration runs again as it is deployed", async () => {
+    const { applied, repeat } = userWith("migrate");
+    expect(await repeat()).toBe(0);
+    expect(applied.map((job) => [job.metadata.name, specOf(job).suspend])).toEqual([["migrate-1", undefined]]);
+  });
+
+  test("no other one does", async () => {
+    const { applied, repeat } = userWith("pi");
+    expect([await failureOf(repeat), applied]).toEqual([expect.stringContaining("again only if it has failed"), []]);
+  });
+});
+
 test("the default timeout outlasts the run's deadline and its grace period", () => {
   const spec = { activeDeadlineSeconds: 7200, template: { spec: { terminationGracePeriodSeconds: 300 } } };
   expect(longestRunSeconds(object("Job", "a", { spec }))).toBeGreaterThan(7500);
@@ -191,6 +226,7 @@ test.each([
   ["wakr", /^"wakr" is not a job of this stack; did you mean wake\?$/],
   ["constructor", /^"constructor" is not a job of this stack/],
   ["pi", /^job "pi" has no schedule: it runs once for each configuration, and again only if it has failed; change it/],
+  ["migrate", /^migration "migrate" has no Job to repeat; deploy it with npx quorum up/],
   ["late", /^CronJob apps\/late does not exist; create it with npx quorum up$/],
 ])("job run rejects %s", async (name, message) => {
   expect(await failureOf(() => userOf(new JobCluster()).runJob(name))).toMatch(message);

@@ -175,6 +175,9 @@ test.each([
   expect(await shop.shown(line)).not.toContain("dumping");
   await shop.shown(`npx quorum backup restore db/data --snapshot before-release-${number} --overwrite --yes`);
   expect(await rows()).toBe(before);
+  if (!line.endsWith("cli")) return;
+  await shop.shown("npx quorum job run migrate");
+  expect(await hasColumn(column)).toBe(false);
 });
 
 test("while the store is down, pulumi up migrates only with the variable that it names", async () => {
