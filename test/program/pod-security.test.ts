@@ -221,7 +221,7 @@ describe("the policy", () => {
     const exceptions = [{ rule: "restricted-security", object: "Deployment apps-baseline/web", reason: "imported" }];
     const reported = async (services: object) => {
       const sections = sectionsOf(services, {
-        edition: 5,
+        edition: 5 as never,
         jobs: { migrate: { like: "web", before: ["web"] }, nightly: { like: "web", schedule: "@daily" } },
       });
       const resources = objectsOf(await runProgram(sections)).map((object) => ({ object }));

@@ -10,7 +10,7 @@ export const promtool = binaryPath("prometheus", "promtool");
 /**
  * Runs a file of `promtool test rules`.
  *
- * @param rules the texts of the rule files by their names
+ * @param rules the content of each rule file by its name
  * @throws with promtool's report if a test fails
  */
 export function testRules(file: object, rules: Readonly<Record<string, string>> = {}): void {
