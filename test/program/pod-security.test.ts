@@ -220,10 +220,9 @@ describe("the policy", () => {
     const web = { image, user: "root", podSecurity: "baseline" };
     const exceptions = [{ rule: "restricted-security", object: "Deployment apps-baseline/web", reason: "imported" }];
     const reported = async (services: object) => {
-      const sections = sectionsOf(services, {
-        edition: 5 as never,
-        jobs: { migrate: { like: "web", before: ["web"] }, nightly: { like: "web", schedule: "@daily" } },
-      });
+      const jobs = { migrate: { like: "web", before: ["web"] }, nightly: { like: "web", schedule: "@daily" } };
+      const more: object = { edition: 5, jobs };
+      const sections = sectionsOf(services, { ...more });
       const resources = objectsOf(await runProgram(sections)).map((object) => ({ object }));
       const facts = policyFacts(parseConfig(sections), "prod");
       const { violations } = checkPolicy({ facts, resources }, { mandatory: [], exceptions }, "2026-11-23");
