@@ -67,7 +67,7 @@ export interface PolicyFacts {
   /** The Kubernetes pod fields that services, jobs, manifests and charts set, and their Pod Security level. */
   readonly given: readonly GivenFields[];
   /** By the key of each service or job that takes its `podSecurity` from another service, the key of that one. @default none */
-  readonly podSecurityFrom?: Readonly<Record<string, string>>;
+  readonly podSecurityFrom?: Readonly<Record<string, string>> | undefined;
   /** Secrets that the stack file has in plain text, without their values. @default none */
   readonly plainSecrets?: readonly Problem[] | undefined;
   /** The entries of `outbound` of the user's pods. @default none */

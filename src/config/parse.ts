@@ -76,7 +76,7 @@ export interface Config extends Omit<Sections, "requestedParts" | "scrapeJobs"> 
   /** Keys of the volumes, manifests and charts that say `backup: false`, which is also the default. */
   readonly withoutBackup: readonly string[];
   /** By the key of each service or job that takes its `podSecurity` from another service, the key of that one. */
-  readonly podSecurityFrom: Readonly<Record<string, string>>;
+  readonly podSecurityFrom?: Readonly<Record<string, string>>;
   readonly images: Omit<Images, "builds"> & {
     readonly builds: ReturnType<typeof completeBuilds>;
     readonly catalog: ImageCatalog;
@@ -325,7 +325,7 @@ type Known = Omit<Sections, "requestedParts" | "scrapeJobs">;
 function withDefaults(
   all: Known,
   more: Pick<Config, "owner" | "policy"> & { readonly catalog: ImageCatalog; readonly edition: number | undefined },
-): Omit<Config, "edition" | "withoutBackup" | "podSecurityFrom" | "warnings" | "plainSecrets"> {
+): Omit<Config, "edition" | "withoutBackup" | "warnings" | "plainSecrets"> {
   const { images, storage, mesh, controlPlane } = all;
   const { owner, policy, catalog, edition } = more;
   const local = isLocal(controlPlane);
@@ -412,7 +412,7 @@ function withoutBackup(raw: Raw): string[] {
   );
 }
 
-function podSecurityFrom(raw: Raw): Config["podSecurityFrom"] {
+function podSecurityFrom(raw: Raw): Record<string, string> {
   return Object.fromEntries(
     inSections(raw, "services", "jobs").flatMap(([key, { like, podSecurity }]) =>
       typeof like === "string" && podSecurity === undefined ? [[key, `quorum:services.${like}`]] : [],

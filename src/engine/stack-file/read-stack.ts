@@ -67,6 +67,8 @@ export interface StackSource {
   readonly bases?: readonly Base[];
   /** @default all keys have a value */
   readonly emptyKeys?: EmptyKeys;
+  /** Whether the file lists Pulumi ESC environments. @default false */
+  readonly hasEnvironment?: boolean;
 }
 
 /** Reads Pulumi.yaml and the stack's file. @throws naming the file, and every secret that is missing */
@@ -85,7 +87,7 @@ export function readStack(workspace: Workspace, options: StackOptions): PulumiCo
   }
   secrets.refuseMissing();
   // The Pulumi CLI's program cannot tell the secrets of such a stack, and its objects are checked with these values.
-  if (secrets.found.length > 0 && hasEnvironment(source)) Object.assign(values, secretsInPlace);
+  if (secrets.found.length > 0 && source.hasEnvironment === true) Object.assign(values, secretsInPlace);
   const all = withRemovedVolumes(withEncrypted(values, encryptedPaths(raw)), source.emptyKeys);
   return {
     project: project.name,
@@ -93,15 +95,6 @@ export function readStack(workspace: Workspace, options: StackOptions): PulumiCo
     values: options.withoutRecord === true ? all : withRecord(all, clusterRecord(workspace, options)),
     secretKeys,
   };
-}
-
-const withEnvironment = new WeakMap<StackSource, boolean>();
-
-/** A deployment asks this hundreds of times, so the file is parsed only for the first. */
-function hasEnvironment(source: StackSource): boolean {
-  const has = withEnvironment.get(source) ?? parseMap(source.text, source.file)["environment"] !== undefined;
-  withEnvironment.set(source, has);
-  return has;
 }
 
 /** A stack's sections with the values that the CLI reports for a stack with environments, which include those of its own file. */
@@ -226,7 +219,9 @@ export function readStackSource(workspace: Workspace, options: StackOptions): St
     throw new Error(
       `--stack is ${options.stack}, which has its own ${basename(usual)}, but ${own.name} is ephemeral and would replace it; use another name, such as pr-12`,
     );
-  return withProgram(workspace, { project, file, text: own.text, values, bases, emptyKeys }, options.stack, program);
+  const { text, hasEnvironment } = own;
+  const source = { project, file, text, values, bases, emptyKeys, hasEnvironment };
+  return withProgram(workspace, source, options.stack, program);
 }
 
 /** The sections of Pulumi.yaml that have no effect, as a stack's own replace them as a whole. */
