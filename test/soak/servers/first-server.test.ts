@@ -82,12 +82,17 @@ describe("a server whose owner builds with Docker's containerd store", () => {
   });
 
   test("refuses the stack of another repository with the same names, before that is built", async () => {
-    for (const command of [`! ${up}`, `rm Pulumi.prod.yaml; ! ${init} 2>&1`]) {
-      const output = await blog.typed(command);
-      console.log(output);
-      expect(output).toMatch(/already runs stack prod of \S+ in cluster shop-prod/);
-      expect(output).not.toMatch(/reset|building/);
-    }
+    const refusal = await blog.shown(`! ${up}`);
+    expect(refusal).toMatch(
+      /already runs stack prod of \S+ in cluster shop-prod; .* anew with 'npx quorum init --host'/,
+    );
+    expect(refusal).not.toMatch(/reset|building/);
+    // The advice leads to a tenant's file. This owner has no Traefik, so the tenant can have no domain.
+    expect(await blog.shown(`rm Pulumi.prod.yaml; ! ${init}`)).toContain(
+      "which owns this server, issues no certificates",
+    );
+    await blog.shown(init.replace(/ --domain.*/, ""));
+    expect(blog.read("Pulumi.prod.yaml")).toContain("mode: existing");
     expect(await answer()).toBe("changed\n");
   });
 });
