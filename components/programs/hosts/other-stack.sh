@@ -24,7 +24,7 @@ else
     elif [ -z "$its_stack" ] && [ @isNew@ = true ]; then
       fail "@host@ already belongs to cluster $its_cluster, whose API does not answer there; name one of its control-plane hosts, or use another server"
     fi
-    [ -z "$its_stack" ] || fail "@host@ already runs stack $(echo "$its_stack" | sed 's|/| of |') in cluster $its_cluster; use another server, or share it: once that stack is deployed with this release and edition 4 or later, write this stack's file anew with 'npx quorum init --host' (docs/guides/shared-server.md)"
+    [ -z "$its_stack" ] || fail "@host@ already runs stack $(echo "$its_stack" | sed 's|/| of |') in cluster $its_cluster; use another server, or share it: once that stack is deployed with this release and edition 4 or later, re-create this stack's file with 'npx quorum init --host' (docs/guides/shared-server.md)"
   fi
   if [ "$its_cluster" != @cluster@ ]; then
     [ @isNew@ = false ] || fail "@host@ already belongs to cluster $its_cluster; use another server"

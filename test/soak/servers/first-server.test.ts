@@ -84,7 +84,7 @@ describe("a server whose owner builds with Docker's containerd store", () => {
   test("refuses the stack of another repository with the same names, before that is built", async () => {
     const refusal = await blog.shown(`! ${up}`);
     expect(refusal).toMatch(
-      /already runs stack prod of \S+ in cluster shop-prod; .* anew with 'npx quorum init --host'/,
+      /already runs stack prod of \S+ in cluster shop-prod; .* file with 'npx quorum init --host'/,
     );
     expect(refusal).not.toMatch(/reset|building/);
     // The advice leads to a tenant's file. This owner has no Traefik, so the tenant can have no domain.
