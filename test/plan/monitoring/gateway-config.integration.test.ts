@@ -127,7 +127,9 @@ describe.skipIf(isMissing(collector))("the running gateway", () => {
     expect(await gateway.send("metrics", { resourceMetrics: [{ resource, scopeMetrics: [{ metrics }] }] })).toBe(200);
     expect(await gateway.send("traces", traces())).toBe(200);
 
-    await vi.waitUntil(async () => (await gateway.served()).includes("calls_total"), hangMillis);
+    // Metrics and spans pass through separate pipelines, and either may arrive first.
+    for (const name of ["http_server_request_duration", "calls_total"])
+      await vi.waitUntil(async () => (await gateway.served()).includes(name), hangMillis);
     const served = await gateway.served();
     expect(served).toMatch(
       /^http_server_request_duration_seconds_bucket\{http_response_status_code="500".*namespace="apps".*pod="shop-1",service="shop",le="0.25"\} 4$/m,
