@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { basename } from "node:path";
-import { mapStrings, parseJson, parseYaml } from "../../plan/util/index.ts";
+import { mapStrings, parseJson } from "../../plan/util/index.ts";
 import { backendAddress } from "../../program/project/backend.ts";
 import { findPulumi } from "../../program/project/find-pulumi.ts";
 import type { Workspace } from "../../system/files.ts";
@@ -31,12 +31,10 @@ const opened = new Map<string, OpenedConfig>();
  */
 export function openEnvironments(
   workspace: Workspace,
-  { file, text }: StackSource,
+  { file, text, hasEnvironment }: StackSource,
   options: StackOptions,
 ): OpenedConfig | undefined {
-  if (!/^environment:/m.test(text)) return undefined;
-  const { environment } = parseYaml(text, basename(file)) as { environment?: unknown };
-  if (environment === undefined || environment === null) return undefined;
+  if (hasEnvironment !== true) return undefined;
   const pulumi = findPulumi();
   if (pulumi === undefined)
     throw new Error(

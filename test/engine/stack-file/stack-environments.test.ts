@@ -1,5 +1,5 @@
 import { withRecord } from "../../../src/config/record-file.ts";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readStack } from "../../../src/engine/stack-file/read-stack.ts";
@@ -60,6 +60,12 @@ test("values of ESC environments come from the Pulumi CLI, which is queried once
   });
   read();
   expect(calls()).toHaveLength(1);
+});
+
+test("environments are also found under a quoted key", () => {
+  const { workspace } = withPulumi();
+  writeFileSync(join(workspace.root, "Pulumi.dev.yaml"), file.replace("environment:", '"environment":'));
+  expect(readStack(workspace, { stack: "dev", env: {} }).values["aws:region"]).toBe("eu-central-1");
 });
 
 test.each(["quorum", "shop"])("a render of project %s reads none of their secrets", (name) => {
