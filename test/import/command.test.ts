@@ -83,6 +83,17 @@ it.each([
   expect(readFileSync(join(context, ".dockerignore"), "utf8").trim().split("\n")).toEqual(expected.split(" "));
 });
 
+it.each([
+  [{}, true],
+  [{ STAGE: { secure: "v1:x" } }, true],
+  [{ STAGE: "versioned" }, false],
+])("a build with the arguments %j gets a line for .git: %s", (args, isExcluded) => {
+  const stages = "FROM node:24 AS plain\nCOPY main.js /\nFROM plain AS versioned\nCOPY .git /.git\n";
+  const context = mountedCode({ Dockerfile: `ARG STAGE=plain\n${stages}FROM $STAGE\n` });
+  const lines = keepOutOfBuilds(workspace.root, { builds: { web: { context, args } } });
+  expect(lines.some((line) => line.startsWith("added .git "))).toBe(isExcluded);
+});
+
 it("leaves .env in an image that only gets data appended", () => {
   const context = mountedCode({ Dockerfile: "FROM node:24\nCOPY . .\n" });
   const build = { context, additionalContexts: { data: temporaryDirectory() }, append: ["COPY --from=data . /data"] };

@@ -4,7 +4,7 @@ import { type BuildInputs, resolveContexts } from "../../../components/image/con
 import { ignoreRules } from "../../../components/image/ignore-rules.ts";
 import { readTextFile } from "../../config/text-file.ts";
 import { contextsOf } from "../../engine/images/image-job.ts";
-import { list, mapOf, parseDockerIgnore, valueAt } from "../../plan/util/index.ts";
+import { isMapping, list, mapOf, parseDockerIgnore, valueAt } from "../../plan/util/index.ts";
 import { copiedEnvFiles, type WrittenBuild } from "../../program/env-in-context.ts";
 import { ignoreFileOf } from "../../program/state-in-context.ts";
 import { pathFrom } from "../../system/files.ts";
@@ -48,7 +48,7 @@ function contextsIn(project: string, images: unknown) {
     return contextsOf({ context, dockerfile, additionalContexts, args: {} }).map((sent) => {
       const isAppended = copies.some((line) => line.includes(" --from=") === (sent.dockerfile !== dockerfile));
       const text = readTextFile(dockerfile);
-      const uses = (name: string): boolean => isUsed(name, text, paths.target);
+      const uses = (name: string): boolean => isUsed(name, text, paths);
       return { ...sent, below: pathFrom(sent.context, project), text, uses, isAppended };
     });
   });
@@ -142,8 +142,12 @@ function namesFile(dockerfile: string, path: string): boolean {
 }
 
 /** Whether a Dockerfile reads a path of its context. A `.env` that only comes with all files is mounted instead. */
-function isUsed(name: string, dockerfile: string, target: string | undefined): boolean {
-  const { inputs, copies } = builtStage(dockerfile, { target });
+function isUsed(name: string, dockerfile: string, { target, args = {} }: Partial<BuildInputs>): boolean {
+  // An argument may choose the stage or the paths that are copied. The value of an encrypted one is not known here.
+  const plain = Object.entries<unknown>(args).flatMap(([key, value]) =>
+    isMapping(value) ? [] : [[key, String(value)] as const],
+  );
+  const { inputs, copies } = builtStage(dockerfile, { target, args: Object.fromEntries(plain) });
   // A bind mount without a source has the whole context.
   const mounted = [...dockerfile.matchAll(/--mount=(\S+)/g)].flatMap(
     ([, mount = ""]) =>
