@@ -1,3 +1,4 @@
+import { jobNameSuffix } from "../src/plan/jobs/index.ts";
 import { formatProblem, glob } from "../src/plan/util/index.ts";
 import type { ValueOf } from "../src/config/schema/slice.ts";
 import type { policySchema } from "../src/config/schema/policy.ts";
@@ -137,8 +138,10 @@ export function refusals({ violations }: PolicyReport): Violation[] {
   return violations.filter(({ level }) => level === "mandatory");
 }
 
+const runOfJob = new RegExp(`^(Job .*[^*])${jobNameSuffix}$`);
+
 /** A one-off job's Job gets a new name with each image, and has a provisional one until that is built. */
-export const withoutRun = (object: string): string => object.replace(/^(Job .*[^*])-([0-9a-f]{10}|after-up)$/, "$1");
+export const withoutRun = (object: string): string => object.replace(runOfJob, "$1");
 
 /** If an object's namespace is not known yet, only the rest of its name is matched. */
 function matcher({ object, field }: PolicyException): (finding: Finding & Pick<Violation, "key">) => boolean {

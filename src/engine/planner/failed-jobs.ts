@@ -1,4 +1,4 @@
-import { jobLabel } from "../../plan/jobs/index.ts";
+import { jobLabel, provisionalJobName } from "../../plan/jobs/index.ts";
 import { withoutKeys } from "../../plan/util/index.ts";
 import { appliersOf } from "../inventory/adopt.ts";
 import { hasReason, isForbidden, type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
@@ -41,7 +41,7 @@ export async function findReruns(kubectl: Kubectl, changes: readonly ObjectChang
 
 /** Whether a Job has a placeholder as its name: the checks for Pulumi's engine build no image, on which the name depends. */
 export const isUnnamed = ({ metadata }: KubeObject): boolean =>
-  metadata.name === `${metadata.labels?.[jobLabel]}-after-up`;
+  metadata.name === provisionalJobName(metadata.labels?.[jobLabel] ?? "");
 
 async function latestRun(kubectl: Kubectl, { metadata }: KubeObject, job: string): Promise<KubeObject | undefined> {
   const args = ["jobs", "-n", metadata.namespace ?? "default", "-l", `${jobLabel}=${job}`, "--show-managed-fields"];

@@ -1,5 +1,5 @@
 import { stackLabel } from "../../../components/platform/stack-labels.ts";
-import { jobLabel } from "../../plan/jobs/index.ts";
+import { jobLabel, provisionalJobName } from "../../plan/jobs/index.ts";
 import { count, mapValues, withoutKeys } from "../../plan/util/index.ts";
 import { isKubernetesObject, type Skip } from "./monitor.ts";
 import {
@@ -83,7 +83,7 @@ function nameUntilKnown({ type, inputs }: Registration): string | undefined {
   const { name, labels } = (inputs["metadata"] ?? {}) as Record<string, unknown>;
   if (name !== unknown || !type.endsWith(":Job")) return undefined;
   const job = (labels as Record<string, unknown> | undefined)?.[jobLabel];
-  return typeof job === "string" ? `${job}-after-up` : undefined;
+  return typeof job === "string" ? provisionalJobName(job) : undefined;
 }
 
 /** The object for kubectl: without status, with Secrets in their stored form, and with a namespace where one is required. */

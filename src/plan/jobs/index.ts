@@ -6,8 +6,10 @@ export {
   type CallSettings,
   callUrl,
   jobLabel,
+  jobNameSuffix,
   migrationAnnotation,
   oneOffJobName,
+  provisionalJobName,
   withoutJobHash,
 } from "./jobs.ts";
 export {

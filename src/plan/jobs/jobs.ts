@@ -55,6 +55,12 @@ export function oneOffJobName(name: string, content: unknown): string {
   return `${name}-${createHash("sha256").update(JSON.stringify(content)).digest("hex").slice(0, hashDigits)}`;
 }
 
+/** Stands for that name in a preview, while the job's image is not built. */
+export const provisionalJobName = (name: string): string => `${name}-after-up`;
+
+/** A regular expression for what those two names add to the name of the job. */
+export const jobNameSuffix = `(?:-[0-9a-f]{${hashDigits}}|${provisionalJobName("")})`;
+
 /** The name of a one-off job's Job without its hash, which is the same for all its runs. */
 export function withoutJobHash(name: string): string {
   return name.replace(/-[0-9a-f]+$/, "");
