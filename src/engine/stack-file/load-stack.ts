@@ -62,6 +62,12 @@ export class Stack {
     return new Stack({ ...this.options, ...overrides });
   }
 
+  /** The stack with a further change of its sections, after those that it has. A `rewrite` in `with` replaces these instead. */
+  changed(change: NonNullable<StackOptions["rewrite"]>): Stack {
+    const { rewrite } = this.options;
+    return this.with({ rewrite: (sections) => change(rewrite?.(sections) ?? sections) });
+  }
+
   /** The stack as it is deployed from here: without the local registry if that is stopped, and without the images that it lacks. */
   onThisMachine(): Stack {
     const stack = this.with({ localRegistryRuns: registryRuns() });

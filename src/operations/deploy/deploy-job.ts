@@ -91,10 +91,7 @@ async function withDeployedImages(run: Run, kubectl: Kubectl, failed: KubeObject
     const [digest = released?.[name]] = used.get(name) ?? [];
     return digest === undefined ? [] : [[name, digest] as const];
   });
-  return {
-    ...run,
-    stack: run.stack.with({ rewrite: (sections) => withDigests(sections, Object.fromEntries(digests)) }),
-  };
+  return { ...run, stack: run.stack.changed((sections) => withDigests(sections, Object.fromEntries(digests))) };
 }
 
 /** Everything that can be a setting of a job. A change of another workload or a volume must not be in the way. */

@@ -203,12 +203,9 @@ const canCiLogIn = async (controlPlane: OperationSettings["controlPlane"]): Prom
 /** The program would refuse a missing key, although no step uses it. */
 function withoutSshKey(stack: Stack): Stack {
   const key = "quorum:controlPlane";
-  return stack.with({
-    rewrite: (given) => {
-      const sections = stack.options.rewrite?.(given) ?? given;
-      const section = mapOf(sections[key]);
-      const ssh = { ...withoutKeys(mapOf(section["ssh"]), "privateKey", "privateKeyFile"), agent: true };
-      return section["local"] === true ? sections : { ...sections, [key]: { ...section, ssh } };
-    },
+  return stack.changed((sections) => {
+    const section = mapOf(sections[key]);
+    const ssh = { ...withoutKeys(mapOf(section["ssh"]), "privateKey", "privateKeyFile"), agent: true };
+    return section["local"] === true ? sections : { ...sections, [key]: { ...section, ssh } };
   });
 }

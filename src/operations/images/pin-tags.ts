@@ -49,7 +49,7 @@ export async function previewPins(run: Run): Promise<Run> {
   if (pinned.length === 0) return run;
   const names = list([...new Set(pinned.map(({ tagged }) => tagged))]);
   log(`up first adds the digest of ${names} to ${list([...new Set(pinned.map(({ file }) => basename(file)))])}`);
-  return { ...run, stack: stack.with({ rewrite: (sections) => withWrittenDigests(sections, pinned) }) };
+  return { ...run, stack: stack.changed((sections) => withWrittenDigests(sections, pinned)) };
 }
 
 interface Pins {

@@ -50,18 +50,18 @@ export const secretsOf = (stack: Stack): SecretKey[] =>
 
 /** The stack with these values, also for keys that its file has encrypted or in plain text. */
 export function withValues(stack: Stack, values: ReadonlyMap<string, string>): Stack {
-  const { rewrite, knownSecrets = [] } = stack.options;
+  const { knownSecrets = [] } = stack.options;
   const known = stack.with({ knownSecrets: new Map([...knownSecrets, ...values]) });
   const written = secretsOf(stack).filter(
     ({ key, form }) => values.has(key) && ["plain", "environment"].includes(form),
   );
   if (written.length === 0) return known;
-  const mark = (sections: Sections) =>
+  return known.changed((sections) =>
     written.reduce(
       (all, { path: [name, ...path] }) => markedAt(all, [`${sectionPrefix}:${name}`, ...path]) as Sections,
       sections,
-    );
-  return known.with({ rewrite: (sections) => mark(rewrite?.(sections) ?? sections) });
+    ),
+  );
 }
 
 /** A value with `{ secure: unset }` at a path, if that exists. */

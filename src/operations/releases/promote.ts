@@ -52,11 +52,7 @@ export async function promoteImages(run: Run, from: string): Promise<Run> {
   const digests = Object.fromEntries(Object.entries(found).filter(([name]) => Object.hasOwn(builds, name)));
   // Without an image to build, the page of dashboards is no default. It is quorum's own, and only copied into an image.
   const keepsPage = Object.hasOwn(builds, pageImage) && !Object.hasOwn(digests, pageImage);
-  const rewrite = (given: Sections): Sections => {
-    const sections = run.stack.options.rewrite?.(given) ?? given;
-    return withDigests(keepsPage ? withPage(sections) : sections, digests);
-  };
-  const stack = run.stack.with({ rewrite });
+  const stack = run.stack.changed((sections) => withDigests(keepsPage ? withPage(sections) : sections, digests));
   const { lacksImage } = await import("../images/cluster-images.ts");
   for (const image of stackImages(stack.config({ secrets: "available" }), stack.name)) {
     const digest = digests[image.key];
