@@ -62,7 +62,9 @@ export class Evidence {
   /** The warnings of a namespace, the latest first. */
   async warnings(namespace: string = "default"): Promise<LiveEvent[]> {
     const events = await this.list<LiveEvent>("events", "-n", namespace, "--field-selector", "type=Warning");
-    return (events ?? []).toSorted((a, b) => lastSeen(b) - lastSeen(a));
+    // A controller whose write has met another one's tries again, so such a warning is never the cause.
+    const causes = (events ?? []).filter(({ message = "" }) => !message.includes("the object has been modified"));
+    return causes.toSorted((a, b) => lastSeen(b) - lastSeen(a));
   }
 
   async warningsOf({ kind, metadata }: KubeObject): Promise<LiveEvent[]> {

@@ -22,6 +22,7 @@ interface Scene {
   readonly sidecar?: Fields;
   readonly pod?: Fields | false;
   readonly restartPolicy?: string;
+  readonly volumes?: readonly Fields[];
   readonly nodeConditions?: readonly object[];
   readonly isTerminating?: boolean;
   readonly workload?: Fields;
@@ -60,7 +61,7 @@ async function linesOf(scene: Scene): Promise<string> {
   const status = { phase: "Running", containerStatuses: state && [{ name: "web", ready: false, ...state }], ...pod };
   const metadata = { labels, creationTimestamp: ago(60), ...(scene.isTerminating && { deletionTimestamp: ago(1) }) };
   const initContainers = scene.sidecar === undefined ? [] : [{ name: "istio-proxy", ...scene.sidecar }];
-  const podSpec = { containers: [main], initContainers, restartPolicy: scene.restartPolicy };
+  const podSpec = { containers: [main], initContainers, restartPolicy: scene.restartPolicy, volumes: scene.volumes };
   const pods = pod === false ? [] : [inApps("Pod", "web-1", { metadata, spec: podSpec, status })];
   const lists: Readonly<Record<string, readonly unknown[]>> = {
     events: events.map((event) => ({
@@ -587,4 +588,21 @@ test("the exit of a sidecar is no cause once the job's own container has succeed
     });
   expect(await stopped(0)).toBe("");
   expect(await stopped(1)).toContain("(container istio-proxy) exited with code 143");
+});
+
+test("a claim's warning is the cause, unless its controller has only met another write", async () => {
+  const about = (message: string, seconds: number) => ({
+    involvedObject: { kind: "PersistentVolumeClaim", name: "data" },
+    message,
+    lastTimestamp: ago(seconds),
+  });
+  const conflict = about("Error saving claim: the object has been modified; please apply your changes", 1);
+  const scene = {
+    pod: unschedulable("pod has unbound immediate PersistentVolumeClaims"),
+    volumes: [{ persistentVolumeClaim: { claimName: "data" } }],
+  };
+  expect(await linesOf({ ...scene, events: [conflict] })).toBe("");
+  expect(await linesOf({ ...scene, events: [conflict, about('storageclass "fast" not found', 5)] })).toContain(
+    'has no volume: storageclass "fast" not found',
+  );
 });
