@@ -178,6 +178,8 @@ test.each([
   if (!line.endsWith("cli")) return;
   await shop.shown("npx quorum job run migrate");
   expect(await hasColumn(column)).toBe(false);
+  // The next case writes to this column.
+  await sql(`ALTER TABLE orders ADD ${column} text`);
 });
 
 test("while the store is down, pulumi up migrates only with the variable that it names", async () => {
