@@ -1,4 +1,4 @@
-import { readdirSync, rmSync } from "node:fs";
+import { readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { clientOf, DatabaseStack, pgbenchSums, resources } from "../../e2e/support/database-stack.ts";
@@ -130,10 +130,19 @@ it("passes a scheduled drill, which leaves no volume, and fails one whose backup
   await eventually("the end of its volume", 300, async () => (await list("pvc", apps)).length === 2 || undefined);
 
   const data = join(server.folder, "pgshop.db-data18", "data");
-  for (const directory of readdirSync(data)) rmSync(join(data, directory), { recursive: true });
-  const failed = await shop.try("backup", "drill", "db/data18");
-  expect(failed.stdout).toContain("the dump was not loaded");
-  expect(failed.code).toBe(1);
+  // The dump is in the large packs. The small ones list the snapshot's files, which a drill measures before it loads them.
+  for (const [leastBytes, message] of [
+    [16_384, "the dump was not loaded"],
+    [0, "check the repository (npx quorum backup check db/data18)"],
+  ] as const) {
+    for (const name of readdirSync(data, { recursive: true, encoding: "utf8" })) {
+      const pack = statSync(join(data, name));
+      if (pack.isFile() && pack.size >= leastBytes) rmSync(join(data, name));
+    }
+    const failed = await shop.try("backup", "drill", "db/data18");
+    expect(failed.stdout).toContain(message);
+    expect(failed.code).toBe(1);
+  }
 });
 
 it("is dumped and loaded by commands of the stack file", async () => {
