@@ -35,9 +35,19 @@ export interface UpResult {
 
 /** Deploys a stack: images and host steps while the program runs, then its objects, wave by wave, until all are ready. */
 export async function up(session: Session): Promise<UpResult> {
-  const { workspace, config } = session;
-  using _lock = takeLock(workspace, config.stack);
+  using _lock = takeLock(session.workspace, session.config.stack);
   const evaluation = await evaluate(session, "up");
+  return await deployObjects(session, evaluation).catch((error: unknown) => {
+    // The checks of the objects do not know that host steps have run before them.
+    if (error instanceof Error && hasChangedHosts(evaluation))
+      error.message = error.message.replace("nothing was changed", "only the hosts were changed");
+    throw error;
+  });
+}
+
+const hasChangedHosts = ({ steps }: Evaluation): boolean => steps.some(({ action }) => action !== "same");
+
+async function deployObjects(session: Session, evaluation: Evaluation): Promise<UpResult> {
   session.enforcePolicy?.(evaluation.objects, session.log);
   await session.ready;
   const outputs = showOutput(evaluation.outputs) as Record<string, unknown>;
@@ -82,11 +92,11 @@ async function applyObjects(
   const afterWave = await pushImages(session, kubectl, evaluation, plan);
   await session.beforeWrite?.({ kubectl, changes: plan.changes });
   // The steps have run by now, and may be why a workload is down.
-  const hasChangedHosts = evaluation.steps.some(({ action }) => action !== "same");
+  const hostsChanged = hasChangedHosts(evaluation);
   const guard = await RolloutGuard.start(plan, {
     ...guardSettings(session, evaluation.cluster),
     kubectl,
-    history: history && hasChangedHosts && !history.restores ? { ...history, needsAll: true } : history,
+    history: history && hostsChanged && !history.restores ? { ...history, needsAll: true } : history,
     writer: directWriter(kubectl, plan.changes, timeoutSeconds),
     assertLease: () => lease.assertHeld(),
   });
@@ -116,7 +126,7 @@ async function applyObjects(
   }
   await closeConnections(live, { kubectl, log, timeoutSeconds });
   await guard.finish();
-  const hasCreated = evaluation.images.some(({ built }) => built) || hasChangedHosts;
+  const hasCreated = evaluation.images.some(({ built }) => built) || hostsChanged;
   log(hasCreated || targets.length > 0 ? summarize(countChanges(plan)) : nothingToChange(evaluation));
   return countChanges(plan);
 }
