@@ -59,10 +59,10 @@ beforeAll(async () => {
 });
 
 /** Problems that persist for a while: in a new stack, a rule has to wait for the first samples of another. */
-async function problems(ask: (proof: Proof) => Promise<string[]>): Promise<string[]> {
+async function problems(ask: (proof: Proof) => Promise<string[]>, until = deadline): Promise<string[]> {
   for (;;) {
     const found = await ask(new Proof(sources, context));
-    if (found.length === 0 || performance.now() > deadline) return found;
+    if (found.length === 0 || performance.now() > until) return found;
     await sleep(5000);
   }
 }
@@ -105,7 +105,10 @@ describe("each rule", () => {
     expect(expected.filter((name) => !names.includes(name))).toEqual([]);
   });
 
-  it("refers to existing series", async () => {
+  // A subquery such as [6h:5m] samples at multiples of its step on the clock, so its first result can come a whole step later.
+  const longestStep = 300_000;
+
+  it("refers to existing series", { timeout: 180_000 + longestStep }, async () => {
     const wrong = async (proof: Proof) =>
       Promise.all(
         inForce.map(async ({ alert, record, expr }) => {
@@ -113,7 +116,7 @@ describe("each rule", () => {
           return problem === undefined ? [] : [`${alert ?? record} ${problem}`];
         }),
       );
-    expect(await problems(async (proof) => (await wrong(proof)).flat())).toEqual([]);
+    expect(await problems(async (proof) => (await wrong(proof)).flat(), deadline + longestStep)).toEqual([]);
   });
 
   it("of a critical alert finds its metrics and labels in real scrapes, unless other-programs.ts lists their program", async () => {
