@@ -38,9 +38,11 @@ beforeAll(async () => {
   pointAt(server);
   await shop.typed(`${fromGuide("quorum init")} --env-file .env`);
   await shop.adaptStack();
-  await shop.addBackups();
+  // The earlier release does not know this key of the guide, so it is added after the upgrade.
+  await shop.addBackups({ "backup/allSecrets": undefined });
   await shop.typed(up);
   await shop.shell(`npm install -D ${await packageArchive()}`);
+  shop.edit({ "backup/allSecrets": true });
   await shop.commit();
   await blog.createBeside(shop);
 }, 3_600_000);

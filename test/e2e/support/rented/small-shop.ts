@@ -112,13 +112,14 @@ git init --quiet && npm install -D ${archive ?? (await packageArchive())}`);
     this.edit(Object.fromEntries(leaves(parse(fromGuide(text)), [])));
   }
 
-  /** Configures backups and a receiver, as the guide says. */
-  async addBackups(): Promise<void> {
+  /** Configures backups and a receiver as the guide says, apart from the given keys. */
+  async addBackups(differences: Readonly<Record<string, unknown>> = {}): Promise<void> {
     this.addKeys("quorum:backup");
     this.edit({
       ...backupDifferences(),
       "monitoring/alertmanager/unattended": undefined,
       "policy/exceptions/1": undefined,
+      ...differences,
     });
     await this.setSecrets("prod", 4);
   }
