@@ -58,7 +58,7 @@ describe("beside production", () => {
   whileVisited(server);
 
   test("the server takes further stacks after one up of its owner", async () => {
-    expect(await blog.shown(`! ${fromSharing("quorum init")}`)).toContain("deploy that stack with this release");
+    expect(await blog.shown(`! ${fromSharing("quorum init")}`)).toContain("is deployed with this release");
     const before = shop.read("Pulumi.prod.yaml");
     await shop.shown(up);
     expect(shop.read("Pulumi.prod.yaml")).toBe(before);
