@@ -109,7 +109,7 @@ export async function requireOffer({ stack }: Run): Promise<void> {
   const inspect = `npx quorum inspect --stack ${stack.name}`;
   if (offer === undefined)
     throw new Error(
-      `the cluster is not prepared for stack ${stack.name}, so nothing was changed; run npx quorum up for ${recorded === undefined ? "the stack that owns it" : stackTitle(recorded)}, with this release and quorum:edition 4, and then ${inspect}`,
+      `the cluster is not prepared for stack ${stack.name}, so nothing was changed; run npx quorum up for ${recorded === undefined ? "the stack that owns it" : stackTitle(recorded)}, with this release and quorum:edition 4 or later, and then ${inspect}`,
     );
   const changed = recorded === undefined ? ["platform"] : changedParts(usedParts(config), recorded, offer);
   if (changed.length > 0)
