@@ -1,7 +1,8 @@
 import { resolve } from "node:path";
-import { isDevelopment } from "../../policy/check-policy.ts";
+import { isDevelopment, isProduction } from "../../policy/check-policy.ts";
 import { imageCatalog } from "../config/catalog.ts";
 import { workspace } from "../engine/stack-file/load-stack.ts";
+import { serviceMemoryMiB } from "../plan/capacity/index.ts";
 import { imageReference } from "../plan/images/index.ts";
 import { reportVariables } from "./compose/content.ts";
 import type { Variables } from "./compose/variables.ts";
@@ -44,7 +45,8 @@ export async function importApp(given: ImportRequest): Promise<Written> {
   const chosen = await load(given);
   const cluster = { ...given.cluster, ...(await clusterFacts(stack, given.cluster)) };
   const { platforms, apart: namespace, hasRegistry = false } = cluster;
-  const stated = { ...chosen, stack, platforms, namespace, hasRegistry };
+  const roomMiB = serviceMemoryMiB(cluster.serversMiB ?? [], cluster.offer !== undefined && !isProduction(stack));
+  const stated = { ...chosen, stack, platforms, namespace, hasRegistry, roomMiB };
   const env =
     source?.kind === "compose" && servesOthers(stack, cluster)
       ? withoutLocalEnv(source, stated, workspace.root)

@@ -15,6 +15,7 @@ import { stackNames } from "../options/choose-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { resolveUserPath } from "../../system/user-path.ts";
 import { printLine } from "../../system/output.ts";
+import { readServersMiB } from "./memory-limits.ts";
 import { type Extension, ownSettings } from "./own-settings.ts";
 import { stillNeeded } from "./still-needed.ts";
 import { recordFile, stackFile } from "../../config/stack-paths.ts";
@@ -61,7 +62,9 @@ export async function extendStack(
   const first = { name: from, source: extended.options.source, config: extended.config() };
   const given = sameServers(first, options) ?? (await ownCluster(stack, options, findLocal));
   const cluster =
-    (given.login ?? given.controlPlane) === undefined ? { ...given, offer: await findOffer(given) } : given;
+    (given.login ?? given.controlPlane) === undefined
+      ? { ...given, offer: await findOffer(given) }
+      : { ...given, serversMiB: given.login && (await readServersMiB(extended)) };
   const neighbors = stackNames(workspace.root)
     .flatMap((name) => attempt(() => loadStack(name)) ?? [])
     .filter((other) => isOn(cluster, other));
@@ -88,6 +91,8 @@ export async function extendStack(
         ? `context ${cluster.context}`
         : "the same servers";
   printLine(`${basename(file)} is written: it extends ${base}, for ${where}`);
+  if (own.roomMiB !== undefined)
+    printLine(`it has lower memory limits, as the servers have ${own.roomMiB} MiB for one of its services`);
   for (const line of keepOutOfBuilds(workspace.root, first.source.values["quorum:images"])) printLine(line);
   if (cluster.controlPlane === undefined)
     await inspectStack(readOptions("inspect", ["--stack", stack]), printLine).catch((error: unknown) => {

@@ -12,6 +12,7 @@ import { labelOf } from "../../import/project/label-names.ts";
 import type { ClusterChoice } from "../../import/stack/cluster-choice.ts";
 import { registryPort } from "../../local/local-registry.ts";
 import { isToolContext } from "../../local/tool-clusters.ts";
+import { serviceMemoryMiB } from "../../plan/capacity/index.ts";
 import { sharesAddresses } from "../../plan/cluster/index.ts";
 import { alertSilence } from "../../plan/monitoring/rules/index.ts";
 import { platformProblems } from "../../plan/platform/index.ts";
@@ -20,6 +21,7 @@ import { secretsInSections } from "../../operations/records/secret-keys.ts";
 import { usesClusterRegistry } from "../../plan/images/index.ts";
 import type { Domain } from "../../import/stack/domains.ts";
 import { tenantSections } from "../../import/stack/tenant-sections.ts";
+import { loweredLimits } from "./memory-limits.ts";
 
 type Sections = Readonly<Record<string, unknown>>;
 
@@ -44,6 +46,8 @@ export interface OwnSettings {
   readonly hostnames: readonly string[];
   /** Keys that are dropped, as only one stack of a cluster can have them. */
   readonly clusterWide: readonly string[];
+  /** The memory that the servers have for one service; undefined unless a limit is lowered for it. */
+  readonly roomMiB: number | undefined;
 }
 
 /** Stands for a registry that the user has yet to name. */
@@ -87,6 +91,9 @@ export function ownSettings(extension: Extension): OwnSettings {
   setNamespaces(draft, extension);
   const hostnames = setHostnames(draft, extension);
   setPorts(draft, extension);
+  const roomMiB = serviceMemoryMiB(cluster.serversMiB ?? [], !isProduction(stack));
+  const limits = roomMiB === undefined ? [] : loweredLimits(first.config, inherited, roomMiB);
+  for (const [path, value] of limits) draft.set(path, value);
   draft.set(["ephemeral"], undefined);
   if (isProduction(stack) && draft.get("policy", "enforcement") === "advisory")
     draft.set(["policy", "enforcement"], undefined);
@@ -107,6 +114,7 @@ export function ownSettings(extension: Extension): OwnSettings {
     others: mapOf(mapSecrets(others, "", () => ({ secure: "unset" }))),
     hostnames,
     clusterWide,
+    roomMiB: limits.length === 0 ? undefined : roomMiB,
   };
 }
 

@@ -65,6 +65,7 @@ export async function readServers(
   const servers = found.flatMap((result) => (Array.isArray(result) ? [] : [result]));
   const section = serversSection(`${String(readProjectFile(workspace).name)}-${stack}`, servers);
   const platforms = [...new Set(servers.map(({ architecture }) => `linux/${architecture}`))];
+  const serversMiB = servers.map(({ memoryMiB }) => memoryMiB);
   const written = valueAt(readProjectFile(workspace), ["config", ownerKey]);
   const owner = typeof written === "string" ? written : notedOwner(workspace.root);
   const owned = servers.find(({ cluster }) => cluster !== undefined)?.cluster;
@@ -78,10 +79,11 @@ export async function readServers(
       registry,
       hasRegistry: (registry ?? owned.offer.registry) !== undefined,
       platforms,
+      serversMiB,
       domains,
     };
   }
-  const choice = { context: "", controlPlane: section, registry, hasRegistry: true, platforms, domains };
+  const choice = { context: "", controlPlane: section, registry, hasRegistry: true, platforms, serversMiB, domains };
   const config = parseChoice(stack, choice, host);
   const { controlPlane } = config;
   if (controlPlane.mode !== "kubeadm") return choice;

@@ -33,6 +33,8 @@ export interface ClusterChoice {
   readonly isLocal?: boolean | undefined;
   /** Platforms of its nodes. @default unknown */
   readonly platforms?: readonly string[] | undefined;
+  /** The memory of each of its servers, in MiB. @default unknown */
+  readonly serversMiB?: readonly number[] | undefined;
   /** Prefix of the namespaces, if the default ones already exist. */
   readonly apart?: string | undefined;
 }

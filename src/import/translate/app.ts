@@ -36,5 +36,7 @@ export interface App {
   readonly namespace: string;
   /** Name of the new stack. */
   readonly stack: string;
+  /** The memory that the servers have for one service; infinite if they are unknown. */
+  readonly roomMiB: number;
   readonly report: Report;
 }

@@ -13,7 +13,7 @@ import { isSelfAddressed } from "../network/own-names.ts";
 import { withFileProvider } from "../network/traefik.ts";
 import { belowMount, forOldMysql, forPostgres, ownDataDirectory, reportData } from "../volumes/existing-data.ts";
 import type { App } from "./app.ts";
-import { resourcesOf } from "./compose-limits.ts";
+import { neededMemoryMiB, resourcesOf } from "./compose-limits.ts";
 import { ownFieldsOf, reportDropped } from "./kernel.ts";
 import { mountedFilesOf, scriptVolumes } from "./mounted-files.ts";
 import { outboundOf } from "./outbound.ts";
@@ -29,8 +29,6 @@ export interface TranslatedService {
 }
 
 const unset = { secure: "unset" };
-/** Memory limit of the user's own code, which has none in Docker, and whose needs no file shows. Known web servers need less. */
-const ownMemoryMiB = 4096;
 /** Retries of a job whose database is still being created: with backoff they take about five minutes. */
 const patientRetries = 6;
 
@@ -96,10 +94,7 @@ export function translateService(service: Service, app: App): TranslatedService 
     ...commandOf(service),
   ];
   const isOpenEnded = isOwnCode(service, app.files) && known === undefined;
-  const needed = Math.max(
-    publicImageFacts(publicImage(keys, app.files)).memoryMiB ?? 0,
-    isOpenEnded ? ownMemoryMiB : 0,
-  );
+  const neededMiB = neededMemoryMiB(publicImage(keys, app.files), settings);
   // Ruby rejects an empty directory as /tmp, as everyone can write to it and it lacks the sticky bit.
   const isRuby = "RUBY_VERSION" in variablesOf(service.image?.config.Env);
   for (const { destination, isAppended } of service.image?.built?.copies ?? [])
@@ -138,7 +133,7 @@ export function translateService(service: Service, app: App): TranslatedService 
     after: isJob ? [] : servicesBefore(service, app),
     // A job with `before` starts once the services that it calls are ready, and must not be repeated.
     backoffLimit: isJob && before.length === 0 && calls.length > 0 ? patientRetries : undefined,
-    resources: resourcesOf(keys, settings, needed, isJob),
+    resources: resourcesOf(service, { neededMiB, isOpenEnded, isJob }, app),
     calls,
     outbound: outboundOf(service, app),
     ...ownFieldsOf(

@@ -67,6 +67,8 @@ export interface UserInput {
   readonly dockerVolumes?: ReadonlySet<string>;
   /** Whether the nodes can pull images that are built for the stack. @default false */
   readonly hasRegistry?: boolean;
+  /** The memory that the servers have for one service. @default unknown */
+  readonly roomMiB?: number | undefined;
 }
 
 export interface Translation {
@@ -209,6 +211,7 @@ export function translateCompose(source: ComposeSource, input: UserInput = {}): 
     builds: built.imageOf,
     namespace: input.namespace ?? "apps",
     stack: input.stack ?? "STACK",
+    roomMiB: input.roomMiB ?? Infinity,
   };
   const committable = withoutPrivateStructure(project, report);
   const translated = services.map((service) => ({ service, ...translateService(service, app) }));

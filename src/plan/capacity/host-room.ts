@@ -63,6 +63,25 @@ export function hostRooms(
   return rooms;
 }
 
+/** What the platform uses on a single server, rounded up; see tools/bench/README.md. */
+const platformMiB = 1200;
+/** A lower limit keeps many apps from starting. */
+const leastServiceMiB = 512;
+
+/**
+ * The highest memory limit for a new stack's services: what the platform leaves on the smallest server. With it, a leak ends in its own
+ * container before the server runs out of memory. A stack that yields gets half.
+ *
+ * @param sizesMiB the memory of each server
+ * @returns undefined without a server
+ */
+export function serviceMemoryMiB(sizesMiB: readonly number[], yields: boolean): number | undefined {
+  if (sizesMiB.length === 0) return undefined;
+  const size = Math.min(...sizesMiB);
+  const left = size - totalOf(reservations(undefined, 0, size)).memoryMiB - platformMiB;
+  return Math.max(leastServiceMiB, 256 * Math.floor(left / (yields ? 512 : 256)));
+}
+
 function reservations(
   byHand: Readonly<Record<string, unknown>> | undefined,
   cpus: number,

@@ -2,6 +2,8 @@ import { Resolver } from "node:dns/promises";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test, vi } from "vitest";
+import { parse } from "yaml";
+import { mapOf, mapValues, valueAt } from "../../../src/plan/util/index.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
@@ -99,7 +101,7 @@ test("a Compose app and one server become a stack file", async () => {
           port: 3000
           env: { PGHOST: db }
           user: "1000"
-          resources: { requests: { memory: 128Mi }, limits: { memory: 4Gi } }
+          resources: { requests: { memory: 128Mi }, limits: { memory: 1536Mi } }
           calls: [db]
           ingress: { hostname: shop.example.com, tls: { issuer: letsencrypt } }
         # TODO: unlike in Docker, it cannot connect to the internet;
@@ -111,7 +113,7 @@ test("a Compose app and one server become a stack file", async () => {
           args: [node, worker.js]
           env: { PGHOST: db }
           user: "1000"
-          resources: { requests: { memory: 128Mi }, limits: { memory: 4Gi } }
+          resources: { requests: { memory: 128Mi }, limits: { memory: 1536Mi } }
           calls: [web, db]
         # TODO: the value of POSTGRES_PASSWORD is committed, so it is no secret;
         #   replace it, and its copies in clients, in one step: npx quorum secret set --env-file FILE
@@ -143,6 +145,28 @@ test("a Compose app and one server become a stack file", async () => {
     offline,
   );
   expect(policy.code, policy.text).toBe(0);
+});
+
+test("memory limits fit the server, unless Compose sets them or the service needs more", async () => {
+  const compose = `services:
+  web: { build: ., ports: ["8080:3000"] }
+  given: { build: ., command: node a.js, mem_limit: 8g }
+  heap: { build: ., command: node --max-old-space-size=2048 a.js }
+  search: { image: "elasticsearch:9.1.0" }
+`;
+  const { file } = await create(description(), { ...app, "compose.yaml": compose });
+  const text = readFileSync(file, "utf8");
+  const limits = mapValues(mapOf(parse(text).config["quorum:services"]), (service) =>
+    valueAt(service, ["resources", "limits", "memory"]),
+  );
+  expect(limits).toEqual({ web: "1536Mi", given: "8Gi", heap: "3Gi", search: "2Gi" });
+  expect(text.match(/(?<=TODO: its memory limit is )\d+(?= MiB, but the server has 1536 MiB)/g)?.sort()).toEqual([
+    "2048",
+    "3072",
+    "8192",
+  ]);
+  const large = await create(description("8 32000000 41100000"));
+  expect(readFileSync(large.file, "utf8")).toContain("limits: { memory: 4Gi }");
 });
 
 test.each<[string, Response, string]>([

@@ -2,7 +2,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { valueAt, withoutKeys } from "../../../src/plan/util/index.ts";
+import { merge } from "../../../src/plan/objects/index.ts";
+import { mapValues, valueAt, withoutKeys } from "../../../src/plan/util/index.ts";
 import { installedRoot } from "../../support/commands/modules.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { installedCopy, projectText } from "../../support/installed-copy.ts";
@@ -136,6 +137,43 @@ test("two stacks of one name cannot back up to one place", async () => {
   await run("preview --stack prod", blog("/staging"));
 });
 
+test.each([
+  ["staging", { web: 768, worker: 768, own: 768, small: 256, requested: 2048, heap: 1536, search: 1024, task: 768 }],
+  [
+    "prod-eu",
+    { web: 1536, worker: 1536, own: 1536, small: 256, requested: 2048, heap: 1536, search: 1024, task: 1536 },
+  ],
+])("new %s lowers the memory limits to what the server has for it, but not below a need", async (stack, expected) => {
+  await fakeKubectl();
+  await fakeSsh();
+  const large = { requests: { memory: "128Mi" }, limits: { memory: "4Gi" } };
+  const services = {
+    web: { ...live.services.web, resources: large },
+    worker: { like: "web" },
+    own: { image, resources: { memoryLimitMiB: 4096 } },
+    small: { image, resources: { limits: { memory: "256Mi" } } },
+    requested: { image, resources: { limits: { memory: "2Gi" } } },
+    heap: { like: "web", env: { JAVA_OPTS: "-Xmx1g" } },
+    search: { image: "elasticsearch:9.1.0" },
+  };
+  const owner = {
+    ...live,
+    images: { digests: "allowed" },
+    services,
+    jobs: { task: { like: "web", command: ["true"] } },
+  };
+  const { code, text, root } = await quorum(`new ${stack} --from live`, { "Pulumi.live.yaml": owner });
+  expect(code, text).toBe(0);
+  const written = parse(readFileSync(join(root, `Pulumi.${stack}.yaml`), "utf8")).config;
+  const config = parseConfig(
+    merge(owner, { services: written["quorum:services"], jobs: written["quorum:jobs"] ?? {} }) as typeof owner,
+  );
+  const limits = mapValues({ ...config.services, ...config.jobs }, ({ resources }) => resources.memoryLimitMiB ?? 1024);
+  expect(limits).toEqual(expected);
+  expect(config.services["web"]?.resources.memoryMiB).toBe(128);
+  expect(config.warnings).toEqual(parseConfig(owner).warnings);
+});
+
 test.each(["", " --context kubernetes-admin@shop", " --host root@192.0.2.11"])(
   "new staging --from live%s shares the servers, also after they have changed",
   async (flags) => {
@@ -147,7 +185,12 @@ test.each(["", " --context kubernetes-admin@shop", " --host root@192.0.2.11"])(
     });
     expect(text).toContain("first prepare the servers for further stacks: npx quorum up --stack live");
     const written = readFileSync(join(root, "Pulumi.staging.yaml"), "utf8");
-    expect(parse(written).config["quorum:services"]).toEqual({ web: { ingress: { hostname: "test.example.com" } } });
+    expect(parse(written).config["quorum:services"]).toEqual({
+      web: {
+        ingress: { hostname: "test.example.com" },
+        resources: { requests: { memory: "128Mi" }, limits: { memory: "768Mi" } },
+      },
+    });
     const hosts = { a: { address: "192.0.2.13", role: "worker" }, b: { address: "192.0.2.12", cpus: 4 } };
     const moved = { ...live, controlPlane: { ...live.controlPlane, hosts, etcd: { quotaMiB: 4096 } } };
     asked.length = 0;
