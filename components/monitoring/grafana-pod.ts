@@ -3,6 +3,7 @@ import { parts, type PartTls } from "../../src/plan/catalog/index.ts";
 import { grafanaAdminSecret, grafanaEncryptionSecret, grafanaPaths } from "../../src/plan/monitoring/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { type Mounted as Volume, type PartPod, tmpVolume } from "../platform/part-pods.ts";
+import { goMemoryLimit } from "./go-memory-limit.ts";
 import type { GrafanaArgs } from "./grafana.ts";
 import { probeScheme, tlsVolume } from "./tls-files.ts";
 
@@ -77,6 +78,7 @@ export function grafanaPod(args: GrafanaArgs, mounted: Mounted): PartPod {
     container: {
       name: "grafana",
       image: args.image,
+      env: [goMemoryLimit(memoryMiB)],
       ports: [{ name: "http", containerPort: parts.grafana.port, protocol: "TCP" }],
       startupProbe: {
         ...get("/api/health"),

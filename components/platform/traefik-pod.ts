@@ -1,7 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type IngressPorts, platformParts } from "../../src/plan/catalog/index.ts";
-import { defaultGraceSeconds } from "../../src/plan/ingress/index.ts";
+import { defaultGraceSeconds, traefikResources } from "../../src/plan/ingress/index.ts";
 import { softSpread } from "../../src/plan/objects/index.ts";
+import type { ResourceSettings } from "../../src/plan/services/index.ts";
+import { goMemoryLimit } from "../monitoring/go-memory-limit.ts";
+import { quantities } from "./container-resources.ts";
 import type { HostService, HostServiceArgs } from "./host-service.ts";
 import { configMapVolume } from "./part-files.ts";
 import { type PartPod, tmpVolume } from "./part-pods.ts";
@@ -38,6 +41,10 @@ export interface IngressControllerArgs {
   readonly gatewayApi?: boolean;
   /** Seconds between SIGTERM and SIGKILL, 20 or more: open requests get 15 seconds less to finish. @default 45 */
   readonly gracePeriodSeconds?: number | undefined;
+  /** Requests and limits. @default requests of 50m and 128 MiB; limits of 1 CPU, 1 GiB of memory, and 2 GiB for logs and /tmp */
+  readonly resources?: ResourceSettings | undefined;
+  /** Whether GOMEMLIMIT follows `resources`. Turn it off if a transformation changes the memory limit. @default true */
+  readonly setsGoMemoryLimit?: boolean | undefined;
   /** PriorityClass of its pods, which must exist. @default the cluster's default one */
   readonly priorityClassName?: pulumi.Input<string> | undefined;
 }
@@ -106,6 +113,7 @@ export function traefikPod(
   const onHosts = args.hostAddresses !== undefined;
   const hasHostPorts = onHosts && hosts === undefined;
   const ping = { httpGet: { path: "/ping", port: "admin" } };
+  const { cpuMillis, cpuLimitMillis, memoryMiB, memoryLimitMiB, ephemeralMiB } = traefikResources(args.resources);
   const initContainers = [proxy?.sidecar ?? [], hosts?.initContainer ?? []].flat();
   return {
     token: true,
@@ -121,7 +129,11 @@ export function traefikPod(
       ...(!onHosts && { topologySpreadConstraints: softSpread(selector) }),
       ...(initContainers.length > 0 && { initContainers }),
     },
-    volumes: [tmpVolume(16), ...(config === undefined ? [] : [configMapVolume("config", configDirectory, config)])],
+    // With proxy-buffering, a response waits in /tmp for a slow client.
+    volumes: [
+      tmpVolume(ephemeralMiB),
+      ...(config === undefined ? [] : [configMapVolume("config", configDirectory, config)]),
+    ],
     otherVolumes: [hosts?.volume ?? [], proxy?.volume ?? []].flat(),
     container: {
       name: pods.app,
@@ -132,6 +144,7 @@ export function traefikPod(
           ? []
           : [`--providers.file.filename=${configDirectory}/config.yaml`, "--providers.file.watch=false"]),
       ],
+      ...(args.setsGoMemoryLimit !== false && { env: [goMemoryLimit(memoryLimitMiB)] }),
       ports: [
         { name: "web", containerPort: httpPort, protocol: "TCP", ...(hasHostPorts && { hostPort: httpPort }) },
         { name: "websecure", containerPort: httpsPort, protocol: "TCP", ...(hasHostPorts && { hostPort: httpsPort }) },
@@ -150,10 +163,17 @@ export function traefikPod(
         // HTTPRoutes are read at the same time as Ingresses, but nothing shows when that has ended.
         ...(config !== undefined && args.gatewayApi === true && { successThreshold: 3 }),
       },
-      livenessProbe: { ...ping, initialDelaySeconds: readingSeconds, periodSeconds: 10, failureThreshold: 3 },
+      // A restart ends every connection, and is no cure for a busy node.
+      livenessProbe: {
+        ...ping,
+        initialDelaySeconds: readingSeconds,
+        periodSeconds: 10,
+        timeoutSeconds: 10,
+        failureThreshold: 12,
+      },
       resources: {
-        requests: { cpu: "50m", memory: "128Mi", "ephemeral-storage": "16Mi" },
-        limits: { cpu: "1", memory: "256Mi", "ephemeral-storage": "64Mi" },
+        requests: quantities({ cpuMillis, memoryMiB, ephemeralMiB: 16 }),
+        limits: quantities({ cpuMillis: cpuLimitMillis, memoryMiB: memoryLimitMiB, ephemeralMiB }),
       },
     },
   };

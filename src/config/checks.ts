@@ -25,7 +25,13 @@ import {
 } from "../plan/platform/index.ts";
 import { podSecurityProblems, securityProblems } from "../plan/security/index.ts";
 import { isMapping, oneProblem, type Problem, problemAt, suggestion } from "../plan/util/index.ts";
-import { acmeProblems, hostPortProblems, ingressProblems, type SharedIngress } from "../plan/ingress/index.ts";
+import {
+  acmeProblems,
+  hostPortProblems,
+  ingressProblems,
+  type SharedIngress,
+  traefikResourceProblems,
+} from "../plan/ingress/index.ts";
 import { serviceProblems } from "../plan/features/index.ts";
 import { podHosts, workloadProblems } from "../plan/services/index.ts";
 import { databaseProblems } from "../plan/workloads/index.ts";
@@ -157,6 +163,7 @@ const checks: readonly Check[] = [
     ),
   (all) => databaseProblems(all),
   (all) => ingressProblems(all),
+  ({ ingress }) => traefikResourceProblems(ingress),
   (all) => loadBalancerConflicts(all),
   (all) => hostPortProblems(all),
   (all) => acmeProblems(all),

@@ -59,6 +59,8 @@ import { withClusterRegistry } from "./cluster-registry.ts";
 import { type MeasuredRequests, measuredRequests } from "../plan/capacity/index.ts";
 import { withoutOwnerTargets, withOwnerDefaults, withSharedMonitoring } from "./shared-monitoring.ts";
 import { withTenantIngress } from "./tenant-ingress.ts";
+import { respellResources } from "./resource-spelling.ts";
+import { planTraefikPods, type TraefikPods } from "../plan/ingress/index.ts";
 import { preparedNamespace } from "./prepared-namespace.ts";
 
 export { imageCatalog } from "./catalog.ts";
@@ -69,6 +71,8 @@ export interface Config extends Omit<Sections, "requestedParts" | "scrapeJobs"> 
   readonly edition: number;
   readonly monitoring: Sections["monitoring"] & Readonly<SharedMonitoring>;
   readonly measuredRequests?: MeasuredRequests;
+  /** Undefined unless the stack has its own Traefik. */
+  readonly traefik?: TraefikPods;
   /** Whether the stack is deleted as a whole, such as that of a pull request. @default false */
   readonly ephemeral?: boolean;
   /** For a template with prepared namespaces, whether the stack is in one, unlike in a render. Undefined for any other file. */
@@ -162,9 +166,11 @@ export function parseConfig(given: Raw, options: ParseOptions = {}): Config {
   const detected = facts && withDetected(valid, facts, { given: written, jobs });
   const known =
     detected === undefined ? valid : { ...valid, ...detected, monitoring: sized({ ...valid, ...detected }) };
+  const traefik = planTraefikPods(known);
   return withSharedMonitoring({
     ...withDefaults(known, { owner, policy, catalog, edition }),
     edition,
+    ...(traefik && { traefik }),
     ...(("requestsMeasuredUse" in known.controlPlane || monitoring.fromOwner === true) && {
       measuredRequests: measuredRequests(known, raw),
     }),
@@ -231,7 +237,9 @@ function readSections({ raw, ...own }: OwnKeys, stored: StoredConfig, cluster: C
   const policy = section("policy", {});
   const namespaces = section("namespaces", {});
   const security = section("security", {});
-  const ingress = section("ingress", {});
+  const ingress = read("ingress", sections.ingress, withOwnResources(raw["ingress"] ?? {}, written)) as z.output<
+    typeof sections.ingress
+  >;
   const controlPlane = section("controlPlane");
   const all = {
     cluster,
@@ -285,6 +293,14 @@ function readSections({ raw, ...own }: OwnKeys, stored: StoredConfig, cluster: C
   if (["platform", "images", "ingress", "monitoring", "controlPlane", "namespaces"].some((name) => wrong.has(name)))
     for (const name of ["requestedParts", "monitoring", "scrapeJobs"] satisfies (keyof Sections)[]) wrong.add(name);
   return { all, edition, owner, policy, wrong, problems, warnings, written };
+}
+
+/** `quorum:ingress` with quorum's keys for `requests` and `limits`. @param written gets the keys as the stack file has them */
+function withOwnResources(ingress: unknown, written: Map<string, string>): unknown {
+  const [key, { resources }] = ["quorum:ingress.resources", mapOf(ingress)];
+  if (!isMapping(resources)) return ingress;
+  const respelled = respellResources(resources, (ours, theirs) => written.set(`${key}.${ours}`, `${key}.${theirs}`));
+  return { ...mapOf(ingress), resources: respelled };
 }
 
 function withContainerLimits(security: Security, { containerLimits: defaults }: EditionDefaults): Security {

@@ -22,7 +22,7 @@ import {
   type NamespaceRole,
   namespaceRoleOf,
 } from "../plan/calls/index.ts";
-import { partPriorityClass, partsWithIngress } from "../plan/catalog/index.ts";
+import { partPriorityClass, partsWithIngress, platformParts } from "../plan/catalog/index.ts";
 import { planSecurity } from "../plan/security/index.ts";
 import {
   hairpinConnections,
@@ -49,7 +49,7 @@ import type { StackContext } from "./context.ts";
 import { savedChart } from "./saved-charts.ts";
 import { hasLowPriority } from "./low-priority.ts";
 import { Tenant } from "../../components/platform/tenant.ts";
-import type { ChartObject } from "../plan/objects/index.ts";
+import { type ChartObject, setsField } from "../plan/objects/index.ts";
 
 /** The foundation of applications and monitoring. */
 export interface Platform {
@@ -221,6 +221,8 @@ export function createIngressController(
   const { ingress, services, monitoring } = config;
   if (ingress.controller !== "traefik") return undefined;
   const addresses = hostServiceAddresses(config);
+  const kind = ingress.expose.hostPorts === true ? "DaemonSet" : "Deployment";
+  const workload = { kind, name: platformParts.traefik.pods.app, namespace: config.namespaces.ingress };
   return new IngressController(
     "ingress-controller",
     {
@@ -237,6 +239,9 @@ export function createIngressController(
       hostAddresses: hostPortAddresses(config),
       hostService: addresses && { addresses, image: images.thirdParty("node") },
       tenantProxyImage: ingress.servesTenants === true ? images.thirdParty("node") : undefined,
+      resources: config.traefik?.resources,
+      // Below a patched limit, GOMEMLIMIT would make Traefik collect garbage all the time.
+      setsGoMemoryLimit: !setsField(config.patches, workload, ["memory"]),
       waitsForRoutes: ingress.surges,
       gatewayApi: routesOf(services).length > 0,
       priorityClassName: partPriorityClass(config.platform),

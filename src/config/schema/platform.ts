@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { annotations } from "./containers.ts";
+import { annotations, versionResources } from "./containers.ts";
 import { pemCertificate } from "./remote-stores.ts";
 import { expose } from "./services.ts";
 import {
@@ -131,6 +131,11 @@ export const ingressSchema = mapping({
       "Installs cert-manager, and a ClusterIssuer that gets certificates by HTTP-01 challenges. Default: neither.",
     ),
   replicas: integer(1, 100, 2).default(2).describe("Pods of the controller, unless it has `hostPorts`."),
+  resources: versionResources
+    .optional()
+    .describe(
+      "Requests and limits of the stack's Traefik. A limit leaves the request as it is. Default: requests of 50m and 128Mi, and [limits that follow the smallest host](docs/apps/resources.md#traefik).",
+    ),
   gracePeriodSeconds: integer(20, 86_400, 600)
     .default(45)
     .describe(

@@ -8,6 +8,7 @@ export {
   supportedAnnotations,
   usesTraefik,
 } from "./traefik-annotations.ts";
+export { planTraefikPods, type TraefikPods, traefikResourceProblems, traefikResources } from "./traefik-resources.ts";
 export { acmeProblems } from "./acme-checks.ts";
 export { certManagerImages, certManagerMetricsPort, certManagerObjects, certManagerValues } from "./cert-manager.ts";
 export {

@@ -12,6 +12,7 @@ import { type EtcdJobControlPlane, etcdJobRequests } from "../control-plane/etcd
 import type { ContainerRequests } from "../objects/index.ts";
 import { type StackWorkload, stackWorkloads, type WorkloadSources } from "../workloads/index.ts";
 import type { StackKeys } from "../../config/schema/slice.ts";
+import type { TraefikPods } from "../ingress/index.ts";
 import { present } from "../util/index.ts";
 
 /** The ResourceQuota of a namespace. */
@@ -50,6 +51,7 @@ export interface QuotaInputs extends Omit<WorkloadSources, "backup"> {
   readonly monitoring: MonitoringPods;
   readonly registry?: { readonly storageGiB: number } | undefined;
   readonly mesh?: MeshPods | undefined;
+  readonly traefik?: TraefikPods | undefined;
   readonly controlPlane?: EtcdJobControlPlane | undefined;
   readonly security: NonNullable<WorkloadSources["security"]> & {
     readonly quota: { readonly [P in NamespaceRole]?: QuotaOverrides | undefined };
@@ -184,12 +186,18 @@ function roundUp(amount: number): number {
 }
 
 /** Resources of third-party components, whose pods the configuration does not list individually. */
-function largeParts(purpose: NamespaceRole, { registry }: QuotaInputs): Quota {
+function largeParts(purpose: NamespaceRole, { registry, traefik }: QuotaInputs): Quota {
   if (purpose === "registry" && registry !== undefined)
     return { pods: 30, cpuMillis: 8000, memoryMiB: 16_384, storageGiB: 100, loadBalancers: 1 };
-  if (purpose === "ingress")
-    return { pods: 200, cpuMillis: 32_000, memoryMiB: 65_536, storageGiB: 0, loadBalancers: 1 };
-  return nothing;
+  if (purpose !== "ingress") return nothing;
+  const { pods = 0, memoryMiB = 0, resources } = traefik ?? {};
+  return {
+    pods: Math.max(200, pods),
+    cpuMillis: Math.max(32_000, pods * (resources?.cpuMillis ?? 0)),
+    memoryMiB: Math.max(65_536, memoryMiB),
+    storageGiB: 0,
+    loadBalancers: 1,
+  };
 }
 
 /** Maximum and default resources of one container. */
@@ -202,13 +210,18 @@ export function containerRange(inputs: QuotaInputs): ContainerRange {
   ];
   // A CPU limit is at least twice the request, so doubling again leaves headroom for a larger one.
   const largest = (of: (item: ContainerRequests) => number) => Math.max(...all.map(of));
+  const { cpuLimitMillis = 0, memoryLimitMiB = 0, ephemeralMiB = 0 } = inputs.traefik?.resources ?? {};
   return {
     defaultRequest: { cpuMillis: 50, memoryMiB: 128, ephemeralMiB: 64 },
     defaultLimit: defaultLimits(inputs.security.containerLimits),
     max: {
-      cpuMillis: Math.max(minMax.cpuMillis, 2 * largest((item) => Math.max(item.cpuMillis, item.cpuLimitMillis ?? 0))),
-      memoryMiB: Math.max(minMax.memoryMiB, 2 * largest((item) => item.memoryMiB)),
-      ephemeralMiB: Math.max(minMax.ephemeralMiB, 2 * largest((item) => item.ephemeralMiB)),
+      cpuMillis: Math.max(
+        minMax.cpuMillis,
+        cpuLimitMillis,
+        2 * largest((item) => Math.max(item.cpuMillis, item.cpuLimitMillis ?? 0)),
+      ),
+      memoryMiB: Math.max(minMax.memoryMiB, memoryLimitMiB, 2 * largest((item) => item.memoryMiB)),
+      ephemeralMiB: Math.max(minMax.ephemeralMiB, ephemeralMiB, 2 * largest((item) => item.ephemeralMiB)),
     },
   };
 }

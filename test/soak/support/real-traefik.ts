@@ -57,11 +57,20 @@ function apiServer(
   );
 }
 
+interface Container {
+  readonly args: readonly string[];
+  readonly env: readonly { readonly name: string; readonly value: string }[];
+  readonly resources: { readonly limits: Readonly<Record<string, string>> };
+}
+
 export interface Running {
   readonly httpPort: number;
   readonly httpsPort: number;
   /** Port of its metrics. */
   readonly adminPort: number;
+  readonly pid: number;
+  /** Its container in the pod. */
+  readonly container: Container;
 }
 
 /** Services behind a controller. */
@@ -83,7 +92,7 @@ interface Served {
 }
 
 /**
- * Starts the stack's Traefik with its pod's arguments, in front of the objects that the stack creates for its services.
+ * Starts the stack's Traefik with its pod's arguments and variables, in front of the objects that the stack creates for its services.
  */
 export async function startTraefik(served: Served): Promise<Running> {
   const { services, pods, ports = {}, others = {}, flags = [] } = served;
@@ -142,23 +151,24 @@ export async function startTraefik(served: Served): Promise<Running> {
     return file;
   };
   const { spec } = created.get("controller-deployment").inputs as {
-    readonly spec: { readonly template: { readonly spec: { readonly containers: { readonly args: string[] }[] } } };
+    readonly spec: { readonly template: { readonly spec: { readonly containers: [Container] } } };
   };
+  const [container] = spec.template.spec.containers;
   const adminPort = await freePort();
   // As in its pod, but only on loopback, and with another health check port, as its own might be in use here.
-  const args = (spec.template.spec.containers[0]?.args ?? [])
+  const args = container.args
     .map((arg) => arg.replace(/(?<=^--entryPoints\.traefik\.address=:)\d+/, String(adminPort)))
     .map((arg) => arg.replace(/(?<=^--providers\.file\.filename=).+/, configFile))
     .map((arg) => arg.replace("address=:", "address=127.0.0.1:"));
   const providers = ["kubernetesIngressNGINX", ...(gatewayApi ? ["kubernetesGateway"] : [])];
   const endpoints = providers.map((provider) => `--providers.${provider}.endpoint=http://127.0.0.1:${api}`);
-  started.push(
-    spawn(served.program ?? binaryPath("traefik", "traefik"), [...args, ...endpoints, ...flags], {
-      stdio: "ignore",
-      env: { KUBE_FEATURE_WatchListClient: "false" },
-    }),
-  );
-  return { ...expose, adminPort };
+  const env = Object.fromEntries(container.env.map(({ name, value }) => [name, value]));
+  const child = spawn(served.program ?? binaryPath("traefik", "traefik"), [...args, ...endpoints, ...flags], {
+    stdio: "ignore",
+    env: { ...env, KUBE_FEATURE_WatchListClient: "false" },
+  });
+  started.push(child);
+  return { ...expose, adminPort, container, pid: child.pid ?? 0 };
 }
 
 /** An HTTP response. */
