@@ -40,9 +40,6 @@ export function apiProgramPod(args: ApiProgramArgs): k8s.types.input.core.v1.Pod
   });
 }
 
-/** Deadline of the Job in seconds, including retries. */
-const deadlineSeconds = 240;
-
 interface ApiProgramJob extends Pick<ApiProgramArgs, "name" | "image"> {
   readonly metadata: PartMetadata;
   /** Content of the script's files by name, the entry point first. */
@@ -70,7 +67,8 @@ export function apiProgramJob(name: string, args: ApiProgramJob, parent: pulumi.
   const env = [{ name: "PLAN", value: pulumi.jsonStringify(plan) }];
   const pod = apiProgramPod({ ...args, file, program, account: account.name, env });
   const template = { metadata: { labels: metadata.labels }, spec: pod };
-  const spec = { backoffLimit: 6, activeDeadlineSeconds: deadlineSeconds, template };
+  // A deadline would include the wait for a node and for the image.
+  const spec = { backoffLimit: 6, template };
   const named = { ...metadata, name: `${metadata.name}-${hash.slice(0, 8)}` };
   return new k8s.batch.v1.Job(`${name}-job`, { metadata: named, spec }, { parent, dependsOn });
 }

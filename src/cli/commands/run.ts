@@ -90,7 +90,7 @@ async function waitFor(
   isReached: (status: ContainerStatus) => boolean,
 ): Promise<ContainerStatus> {
   const { name } = wanted.metadata;
-  const ends = performance.now() + options.timeoutSeconds * 1000;
+  let timedFrom = performance.now();
   const services = new Map([[service.name, service.namespace]]);
   for (let reported = ""; ; await pause(300)) {
     const pod = await getOne(kubectl, "pod", service.namespace, name);
@@ -101,7 +101,8 @@ async function waitFor(
       (await diagnose(pod, { evidence: new Evidence(kubectl), pods: [pod], services })) ?? {};
     if (causes.some(({ blocks }) => blocks !== undefined) || statusOf(pod).phase === "Failed")
       throw new Error([`the pod for the command does not start`, ...lines].join("\n"));
-    if (performance.now() > ends)
+    if (causes[0]?.id === "pull" && options.hasTimeout !== true) timedFrom = performance.now();
+    if (performance.now() - timedFrom > options.timeoutSeconds * 1000)
       throw new Error(`the pod for the command is still pending after ${options.timeoutSeconds} s; increase --timeout`);
     if (lines.length > 0 && causes[0]?.id !== reported) printToStderr(lines.join("\n"));
     reported = causes[0]?.id ?? reported;

@@ -17,6 +17,7 @@ import { exitCause, hasExited } from "./exits.ts";
 import { jobCause, wasStopped } from "./job-failure.ts";
 import { creationCause, podCause, waitingCause } from "./pending-pods.ts";
 import { unreadyCause } from "./probes.ts";
+import { isActive, mayBePulling, readPulls } from "./pulls.ts";
 import { refusedForwards } from "./sidecar.ts";
 
 /** What is wrong with a workload. */
@@ -121,6 +122,8 @@ function isSuspect(pod: KubeObject, isWorkloadReady: boolean): boolean {
 const endOf = (pod: KubeObject): string | undefined => containersOf(pod).at(-1)?.state?.terminated?.finishedAt;
 
 async function causesOf(subject: Subject, pod: KubeObject, evidence: Evidence): Promise<Cause[]> {
+  const pull = mayBePulling(pod) ? (await readPulls([pod], evidence)).find(isActive) : undefined;
+  if (pull !== undefined) return [{ id: "pull", state: "pulling", text: `is pulling ${pull.image}` }];
   const ofPod = await podCause(subject, pod, evidence);
   if (ofPod !== undefined) return [ofPod];
   const containers = containersOf(pod);

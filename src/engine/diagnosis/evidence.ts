@@ -67,12 +67,13 @@ export class Evidence {
     return causes.toSorted((a, b) => lastSeen(b) - lastSeen(a));
   }
 
-  async warningsOf({ kind, metadata }: KubeObject): Promise<LiveEvent[]> {
-    // The pods of a StatefulSet have the names of their predecessors.
-    return (await this.warnings(metadata.namespace)).filter(
-      ({ involvedObject: about }) =>
-        about.kind === kind && about.name === metadata.name && (about.uid ?? metadata["uid"]) === metadata["uid"],
-    );
+  async warningsOf(object: KubeObject): Promise<LiveEvent[]> {
+    return (await this.warnings(object.metadata.namespace)).filter((event) => isAbout(event, object));
+  }
+
+  /** All events of a namespace's pods, also the normal ones. */
+  async podEvents(namespace: string = "default"): Promise<readonly LiveEvent[]> {
+    return (await this.list<LiveEvent>("events", "-n", namespace, "--field-selector", "involvedObject.kind=Pod")) ?? [];
   }
 
   /** The end of the log of a container's last completed run, without secrets. */
@@ -185,6 +186,10 @@ export class Evidence {
     }
   }
 }
+
+/** Compares the UID too, as the pods of a StatefulSet have the names of their predecessors. */
+export const isAbout = ({ involvedObject: about }: LiveEvent, { kind, metadata }: KubeObject): boolean =>
+  about.kind === kind && about.name === metadata.name && (about.uid ?? metadata["uid"]) === metadata["uid"];
 
 function withoutAnswer(error: unknown): undefined {
   if (isFailedRequest(error)) return undefined;

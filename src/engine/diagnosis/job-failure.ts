@@ -1,7 +1,15 @@
-import { annotationsOf, podSpecOf, specOf, statusOf, trueCondition } from "../kubernetes/live-fields.ts";
+import {
+  annotationsOf,
+  type LiveEvent,
+  podSpecOf,
+  specOf,
+  statusOf,
+  trueCondition,
+} from "../kubernetes/live-fields.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 import type { Cause, Subject } from "./cause.ts";
 import type { Evidence } from "./evidence.ts";
+import { slowPulls } from "./pulls.ts";
 import { excerpt } from "./log-hints.ts";
 import { plainText } from "./log-mask.ts";
 
@@ -39,15 +47,17 @@ export async function jobCause(
   const isLate = exceededDeadline(job, pods);
   if (failure === undefined || (ofPods.length > 0 && !isLate)) return undefined;
   // The name of a pod has at most 58 characters of the Job's.
-  const warning = (await evidence.warnings(job.metadata.namespace)).find(
-    ({ involvedObject: { kind, name } }) => kind === "Pod" && name.startsWith(`${job.metadata.name}-`.slice(0, 58)),
-  );
+  const isOfJob = ({ involvedObject: { kind, name } }: LiveEvent) =>
+    kind === "Pod" && name.startsWith(`${job.metadata.name}-`.slice(0, 58));
+  const warning = (await evidence.warnings(job.metadata.namespace)).find(isOfJob);
   const hints = warning === undefined ? [] : [`the last warning about its pods: ${warning.message ?? warning.reason}`];
   const common = { id: "job", state: "failed" };
   if (!isLate || subject.key === undefined)
     return { ...common, text: `failed: ${failure.message ?? failure.reason ?? "no reason given"}`, hints };
   const stopped = pods.find(wasStopped);
   const seconds = (stopped && podSpecOf(stopped).activeDeadlineSeconds) ?? specOf(job)["activeDeadlineSeconds"];
+  const [pull] = slowPulls((await evidence.podEvents(job.metadata.namespace)).filter(isOfJob));
+  if (pull !== undefined) hints.push(`Kubernetes has counted the pull of ${pull.image} against that time`);
   const log = stopped === undefined ? keptLines(job).map(({ text }) => text) : await mainLog(stopped, evidence);
   const canKeep = log.length === 0 && specOf(job).template?.spec?.activeDeadlineSeconds === undefined;
   return {

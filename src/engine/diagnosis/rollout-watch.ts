@@ -5,12 +5,13 @@ import { podSpecOf, servingKinds, specOf, statusOf } from "../kubernetes/live-fi
 import { isMigration } from "../kubernetes/migrations.ts";
 import { getPermitted } from "../kubernetes/read-objects.ts";
 import { readinessOf } from "../kubernetes/readiness.ts";
-import { podsOf } from "../kubernetes/workload-pods.ts";
-import { keyOfObject, type KubeObject, namespaceFlags } from "../runtime/objects.ts";
+import { podsOf, selects } from "../kubernetes/workload-pods.ts";
+import { identityOf, keyOfObject, type KubeObject, namespaceFlags, type ObjectIdentity } from "../runtime/objects.ts";
 import { type Cause, type ServiceNamespaces, settingOf, subjectOf } from "./cause.ts";
 import { diagnose, type Diagnosis, diagnosisOf, linesOf } from "./diagnose.ts";
 import { Evidence } from "./evidence.ts";
 import { probeSeconds } from "./probes.ts";
+import { isActive, type Pull, readRolloutPulls, secondsSincePull } from "./pulls.ts";
 import { preemptForJobs } from "../kubernetes/preempt.ts";
 import { isPostgresCluster } from "../../plan/objects/index.ts";
 
@@ -18,6 +19,8 @@ import { isPostgresCluster } from "../../plan/objects/index.ts";
 const stuckSeconds = 30;
 /** Workloads of one observation, as each may need a process here and in its pod; the others have their turn next. */
 const batchSize = 12;
+/** How long a server may take to start once its image is there. Until then, its clients' crashes are not theirs. */
+const serverStartSeconds = 60;
 
 export interface WatchSettings {
   readonly kubectl: Kubectl;
@@ -37,6 +40,10 @@ export interface RolloutState {
   readonly stuck: readonly KubeObject[];
   /** All pods of their namespaces. */
   readonly pods: readonly KubeObject[];
+  /** The slow pulls in progress, also those of other workloads in these namespaces. */
+  readonly pulls: readonly Pull[];
+  /** The time that counts against a deadline at most, as pulls have taken the time before it. */
+  readonly secondsSincePull: number;
 }
 
 /** A cause over time: a crashing container runs between its crashes, and can be ready then. */
@@ -71,14 +78,22 @@ export class RolloutWatch {
   /**
    * @param objects those that are not ready
    * @param isLast whether all must be diagnosed now, for a final report
+   * @param others further objects of the rollout, whose pulls these may be waiting for
    */
-  async observe(objects: readonly KubeObject[], isLast: boolean = false): Promise<RolloutState> {
+  async observe(
+    objects: readonly KubeObject[],
+    isLast: boolean = false,
+    others: readonly ObjectIdentity[] = [],
+  ): Promise<RolloutState> {
     const workloads = objects.filter(
       (object) => servingKinds.has(object.kind) || ["Job", "Pod"].includes(object.kind) || isPostgresCluster(object),
     );
-    const where = namespaceFlags(workloads);
-    const pods = workloads.length === 0 ? [] : ((await getPermitted(this.#kubectl, ["pods", ...where])) ?? []);
+    const pods = await readPods(this.#kubectl, workloads);
     const evidence = new Evidence(this.#kubectl, this.#logs);
+    const hasCrashed = workloads.some((workload) => lastCrash(workload, pods) !== undefined);
+    const needsEnded = isLast || hasCrashed || workloads.some(isPastDeadline);
+    const pulls = await readRolloutPulls(evidence, pods, [...workloads.map(identityOf), ...others], needsEnded);
+    const sincePull = secondsSincePull(pulls, hasCrashed);
     const settings = { evidence, pods, services: this.#services, since: this.#since };
     const lastAt = (workload: KubeObject) =>
       readinessOf(workload).failed === true ? -2 : (this.#last.get(keyOfObject(workload))?.at ?? -1);
@@ -94,11 +109,18 @@ export class RolloutWatch {
     const news = await preemptForJobs(this.#kubectl, pods);
     const now = performance.now();
     const state = { diagnoses: [] as Diagnosis[], news, stuck: [] as KubeObject[], pods };
+    const pulling = { pulls: pulls.filter(isActive), secondsSincePull: sincePull };
     for (const [index, workload] of workloads.entries()) {
       const { name } = subjectOf(workload, this.#services);
-      const causes = [...(found[index]?.causes ?? []), ...this.#deadlineCause(workload, pods)];
+      // A pull is no fault of the workload.
+      const faults = found[index]?.causes.filter(({ id }) => id !== "pull") ?? [];
+      const causes = [...faults, ...this.#deadlineCause(workload, pods, sincePull)];
       // Many processes exit if a server that they depend on is not up yet.
-      const mayDepend = progressing.some((other) => this.#appOf(other) === this.#appOf(workload));
+      const crashedAt = lastCrash(workload, pods) ?? Infinity;
+      const arriving = pulls
+        .filter(({ endedAt = Infinity }) => crashedAt < endedAt + serverStartSeconds * 1000)
+        .flatMap(({ pod }) => (selects(workload, pod) ? [] : pod));
+      const mayDepend = [...progressing, ...arriving].some((other) => this.#appOf(other) === this.#appOf(workload));
       const sightings = this.#record(workload, causes, mayDepend, now);
       const isExcused = ({ cause, excused = -1 }: Sighting) => (cause.restarts ?? Infinity) <= excused;
       const shown = sightings.filter((each) => !(each.cause.lacksServer === true && isExcused(each)));
@@ -127,7 +149,7 @@ export class RolloutWatch {
       }
     }
     const isPartial = batch.length < workloads.length && state.stuck.length > 0;
-    return isPartial ? { ...(await this.observe(objects, true)), stuck: state.stuck } : state;
+    return isPartial ? { ...(await this.observe(objects, true)), stuck: state.stuck } : { ...state, ...pulling };
   }
 
   /** Services call each other across their namespaces, which only differ in their privileges. */
@@ -155,10 +177,10 @@ export class RolloutWatch {
     );
   }
 
-  #deadlineCause(workload: KubeObject, pods: readonly KubeObject[]): Cause[] {
-    const progress = statusOf(workload).conditions?.find(({ type }) => type === "Progressing");
-    if (progress?.reason !== "ProgressDeadlineExceeded") return [];
+  #deadlineCause(workload: KubeObject, pods: readonly KubeObject[], sincePull: number): Cause[] {
     const { progressDeadlineSeconds: seconds = 600 } = specOf(workload);
+    // Kubernetes counts the time of a pull against the deadline.
+    if (!isPastDeadline(workload) || sincePull < seconds) return [];
     // Before edition 3 the default deadline does not follow from the time that a pod has to start.
     const isStarting = (pod: KubeObject) =>
       probeSeconds(podSpecOf(pod).containers[0]?.startupProbe) > seconds &&
@@ -168,6 +190,21 @@ export class RolloutWatch {
     const text = `made no progress for ${seconds} s; if it needs longer, raise ${setting}`;
     return [{ id: "deadline", state: "no progress", text, blocks: "lasting" }];
   }
+}
+
+async function readPods(kubectl: Kubectl, workloads: readonly KubeObject[]): Promise<KubeObject[]> {
+  return workloads.length === 0 ? [] : ((await getPermitted(kubectl, ["pods", ...namespaceFlags(workloads)])) ?? []);
+}
+
+const isPastDeadline = (workload: KubeObject): boolean =>
+  statusOf(workload).conditions?.some(({ reason }) => reason === "ProgressDeadlineExceeded") === true;
+
+/** When a container of a workload has last ended, in milliseconds since the epoch; undefined if none has. */
+function lastCrash(workload: KubeObject, pods: readonly KubeObject[]): number | undefined {
+  const times = podsOf(workload, pods)
+    .flatMap((pod) => statusOf(pod).containerStatuses ?? [])
+    .flatMap(({ state, lastState }) => (state?.terminated ?? lastState?.terminated)?.finishedAt ?? []);
+  return times.length === 0 ? undefined : Math.max(...times.map(Date.parse));
 }
 
 /** Whether others would wait in vain for a workload with this cause. */

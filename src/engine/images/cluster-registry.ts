@@ -7,9 +7,11 @@ import { registryConfigFile } from "../../plan/platform/index.ts";
 import { count } from "../../plan/util/index.ts";
 import { Interrupted } from "../../system/errors.ts";
 import type { Workspace } from "../../system/files.ts";
+import { printToStderr } from "../../system/output.ts";
 import { type Forward, forwardPort } from "../../system/port-forward.ts";
 import { lastLines, pause } from "../../system/process.ts";
 import { reportTask } from "../../system/progress.ts";
+import { StartDeadline } from "../diagnosis/start-deadline.ts";
 import { isForbidden, type Kubectl } from "../kubernetes/kubectl.ts";
 import { statusOf } from "../kubernetes/live-fields.ts";
 import { getOne, getPermitted } from "../kubernetes/read-objects.ts";
@@ -19,7 +21,7 @@ import { heldLeases, Lease, leaseName } from "../inventory/lease.ts";
 export const imageDirectory = ({ stateDir }: Workspace, stack: string, build: string): string =>
   join(stateDir, "built-images", stack, build);
 
-/** Time for a new pod of the registry to get its volume and its own image. */
+/** Time for a new pod of the registry to get its volume and to start, apart from pulls. */
 export const registryStartSeconds = 180;
 
 export const lostRegistryFix =
@@ -54,7 +56,8 @@ export class RegistryConnection implements Disposable {
   /** @throws if the registry does not run within the time */
   static async open(kubectl: Kubectl, namespace: string, waitSeconds = 0): Promise<RegistryConnection> {
     const { name, pod, port } = clusterRegistry;
-    const ends = performance.now() + waitSeconds * 1000;
+    // Its volume needs the images of the provisioner, in another namespace.
+    const deadline = new StartDeadline(kubectl, ["-A"], { timeoutSeconds: waitSeconds, log: printToStderr });
     for (; ; await pause(1000)) {
       try {
         const live = await getOne(kubectl, "statefulset", namespace, name, { timeoutSeconds: 10 });
@@ -62,7 +65,7 @@ export class RegistryConnection implements Disposable {
         return new RegistryConnection(kubectl, namespace, await forwardPort(kubectl, { namespace, pod, port }));
       } catch (error) {
         if (error instanceof Interrupted || isForbidden(error)) throw error;
-        if (performance.now() < ends) continue;
+        if (waitSeconds > 0 && !(await deadline.isOver())) continue;
         throw new Error(
           `the registry in the cluster cannot be reached (${(error as Error).message}); see kubectl describe pod -n ${namespace} ${pod}; ${lostRegistryFix}`,
           { cause: error },

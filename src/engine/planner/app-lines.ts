@@ -29,7 +29,9 @@ export function appLines({ changes, removals, reruns: failed = [] }: ChangePlan)
   const created = changes.filter(({ action }) => action === "create").map(({ object }) => object);
   const deleted = deletedOf(removals);
   const isRunOf = (job: KubeObject, { kind, name }: ObjectIdentity) =>
-    job.kind === "Job" && kind === "Job" && withoutJobHash(name) === job.metadata.labels?.[jobLabel];
+    job.kind === "Job" &&
+    kind === "Job" &&
+    (name === job.metadata.name || withoutJobHash(name) === job.metadata.labels?.[jobLabel]);
   const earlier = [...deleted, ...failed.map((rerun) => identityOf(rerun.failed))];
   const reruns = created.filter((job) => earlier.some((entry) => isRunOf(job, entry)));
   const adopted = changes.filter(({ action }) => action === "adopt").length;

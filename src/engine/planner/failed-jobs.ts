@@ -1,8 +1,9 @@
 import { jobLabel, provisionalJobName } from "../../plan/jobs/index.ts";
 import { withoutKeys } from "../../plan/util/index.ts";
+import { lastLinesAnnotation } from "../diagnosis/job-failure.ts";
 import { appliersOf } from "../inventory/adopt.ts";
 import { hasReason, isForbidden, type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
-import { servingKinds, specOf, templateOf, trueCondition } from "../kubernetes/live-fields.ts";
+import { annotationsOf, servingKinds, specOf, templateOf, trueCondition } from "../kubernetes/live-fields.ts";
 import { getItems } from "../kubernetes/read-objects.ts";
 import { newestFirst } from "../kubernetes/workload-pods.ts";
 import { diffObjects } from "../runtime/object-diff.ts";
@@ -13,31 +14,44 @@ import { referredObjects } from "./choose-targets.ts";
 import { appOfPolicy } from "./connection-lines.ts";
 import { withoutGeneratedFields } from "./one-off.ts";
 
-/** A one-off job that has failed with other settings than it has now. Its Job is immutable, so it is deleted and created again. */
+/**
+ * A failed Job of the platform, or a one-off job that has failed with other settings than it has now. A Job is immutable, so it is
+ * deleted and created again.
+ */
 export interface Rerun {
-  /** Its name in `quorum:jobs`. */
-  readonly name: string;
+  /** Its name in `quorum:jobs`; undefined for a Job of the platform. */
+  readonly name: string | undefined;
   readonly failed: KubeObject;
   readonly desired: DesiredObject;
 }
 
 /**
  * The failed jobs of a plan that run again. A Job's name only changes with what it executes, so that one that has succeeded is not
- * repeated for a new permission or another node. For one that has failed, any change may be the fix.
+ * repeated for a new permission or another node. For one that has failed, any change may be the fix. The platform's Jobs always run again.
  */
 export async function findReruns(kubectl: Kubectl, changes: readonly ObjectChange[]): Promise<Rerun[]> {
   const found = changes.map(async ({ desired, live }): Promise<Rerun[]> => {
     const { object } = desired;
     const name = object.metadata.labels?.[jobLabel];
     // A rollback suspends Jobs.
-    if (object.kind !== "Job" || name === undefined || specOf(object).suspend === true) return [];
+    if (object.kind !== "Job" || specOf(object).suspend === true) return [];
+    if (name === undefined)
+      return live !== undefined && isPlatformJob(object) && hasFailed(live) ? [{ name, failed: live, desired }] : [];
     const failed = live ?? (isUnnamed(object) ? await latestRun(kubectl, object, name) : undefined);
-    if (failed === undefined || trueCondition(failed, "Failed") === undefined) return [];
+    if (failed === undefined || !hasFailed(failed)) return [];
     const hasChanged = settingChanges(object, changes).length > 0 || (await differs(kubectl, object, failed));
     return hasChanged ? [{ name, failed, desired }] : [];
   });
   return (await Promise.all(found)).flat();
 }
+
+const hasFailed = (job: KubeObject): boolean => trueCondition(job, "Failed") !== undefined;
+
+/** The scripts of the platform's Jobs, which only create what is missing. A Job of a manifest or a chart may not be safe to repeat. */
+const platformScripts = ["/program/generate-secrets.mjs", "/program/copy-secrets.mjs"];
+
+const isPlatformJob = (job: KubeObject): boolean =>
+  platformScripts.includes(templateOf(job).spec?.containers[0]?.command?.[1] ?? "");
 
 /** Whether a Job has a placeholder as its name: the checks for Pulumi's engine build no image, on which the name depends. */
 export const isUnnamed = ({ metadata }: KubeObject): boolean =>
@@ -93,13 +107,21 @@ export async function deleteJob(kubectl: Kubectl, job: KubeObject, timeoutSecond
   await kubectl.waitUntilGone([identityOf(job)], timeoutSeconds);
 }
 
-/** Creates a Job in place of one that is not active. It keeps the field manager, so that the engine or GitOps tool can still update it. */
-export async function replaceJob(
-  kubectl: Kubectl,
-  earlier: KubeObject,
-  job: KubeObject,
-  timeoutSeconds: number,
-): Promise<void> {
+/**
+ * Runs a Job that is not active again, under the same name, so that the next `up` finds it done. It keeps the field manager, so that the
+ * engine or GitOps tool can still update it.
+ */
+export async function repeatJob(kubectl: Kubectl, earlier: KubeObject, timeoutSeconds: number): Promise<void> {
+  const { apiVersion, kind } = earlier;
+  const { name, namespace = "default", labels = {} } = earlier.metadata;
+  const annotations = withoutKeys(annotationsOf(earlier), lastLinesAnnotation);
+  // Up to 0.4.0, the platform's Jobs had a deadline, which a slow pull exceeded.
+  const spec = withoutKeys(
+    withoutGeneratedFields(earlier),
+    "suspend",
+    ...(isPlatformJob(earlier) ? ["activeDeadlineSeconds"] : []),
+  );
+  const job = { apiVersion, kind, metadata: { name, namespace, labels, annotations }, spec };
   await deleteJob(kubectl, earlier, timeoutSeconds);
   const [manager = "quorum"] = appliersOf(earlier);
   await kubectl.apply([job], { dryRun: false, manager });

@@ -281,7 +281,7 @@ async function upWith(
     const now = accessOf(after, settings);
     const images = after.images.map(({ imageName, digest }) => `${withoutTag(imageName)}@${digest}`);
     if (now !== undefined) await report(images);
-    return { failure, access: now };
+    return { failure, access: now, isRepeatable: true };
   }).catch(async (error: unknown) => {
     if (!(error instanceof Interrupted)) await recordRecreated(onStack, checked, exported, settings);
     throw error;
@@ -310,8 +310,12 @@ async function recordRecreated(
 }
 
 function reportReruns({ log }: PulumiSettings, { cluster }: CheckedStack): void {
-  for (const { name } of cluster?.plan.reruns ?? [])
-    log(`job ${name} runs again, as its settings have changed since it failed`);
+  for (const { name, failed } of cluster?.plan.reruns ?? [])
+    log(
+      name === undefined
+        ? `${describe(identityOf(failed))} has failed, and runs again`
+        : `job ${name} runs again, as its settings have changed since it failed`,
+    );
 }
 
 async function readOutputs(onStack: OnStack, ...flags: string[]): Promise<Readonly<Record<string, unknown>>> {

@@ -1,5 +1,8 @@
+import { defaultProgressSeconds } from "../../plan/services/index.ts";
 import { repeatDuring } from "../../system/concurrency.ts";
 import { maskSecrets } from "../../system/secret-values.ts";
+import { subjectOf } from "../diagnosis/cause.ts";
+import { type Pull, pullText } from "../diagnosis/pulls.ts";
 import { isFailure, RolloutWatch } from "../diagnosis/rollout-watch.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
 import { hasRunningPod, isMigration } from "../kubernetes/migrations.ts";
@@ -23,21 +26,26 @@ const versionOf = ({ metadata }: KubeObject): string => [metadata["uid"], metada
  *
  * @param runCli gets a signal once a Deployment is stuck beyond its progress deadline, which the provider ignores
  * @param read the stack's workloads and Jobs
- * @returns the CLI's result, and if it has failed, the diagnosis and the workloads and Jobs that it has waited for in vain
+ * @param delayedBefore the workloads that the last run of the CLI has changed, and that this one still waits for
+ * @returns the CLI's result, and if it has failed, the diagnosis, the workloads and Jobs that it has waited for in vain, and those for
+ * which its time has only run out because of pulls
  */
 export async function diagnoseDuring<Result extends { readonly failure: string | undefined }>(
   runCli: (stuck: AbortSignal) => Promise<Result>,
   read: () => Promise<readonly KubeObject[]>,
-  { kubectl, services, log }: Pick<WaitSettings, "kubectl" | "services" | "log">,
-): Promise<{ result: Result; lines: string[]; failed: KubeObject[] }> {
+  { kubectl, services = new Map(), log }: Pick<WaitSettings, "kubectl" | "services" | "log">,
+  delayedBefore: readonly KubeObject[] = [],
+): Promise<{ result: Result; lines: string[]; failed: KubeObject[]; delayed: KubeObject[] }> {
   const watch = new RolloutWatch({ kubectl, services });
   const idleSince = new Map<unknown, number>();
   const unreadySince = new Map<string, number>();
+  const reportedPulls = new Set<string>();
   const stuck = new AbortController();
+  const unfinished = new Set(delayedBefore.map(versionOf));
   let before: ReadonlySet<string> | undefined;
   const observe = async (isLast: boolean) => {
     const workloads = await read();
-    before ??= new Set(workloads.map(versionOf));
+    before ??= new Set(workloads.map(versionOf).filter((version) => !unfinished.has(version)));
     // The CLI may be about to fix the others.
     const changed = workloads.filter((workload) => isLast || !before?.has(versionOf(workload)));
     const state = await watch.observe(
@@ -45,7 +53,7 @@ export async function diagnoseDuring<Result extends { readonly failure: string |
       isLast,
     );
     const waiting = workloads.filter((job) => isMigration(job) && !readinessOf(job).ready && !readinessOf(job).failed);
-    if (!isLast) await failUnstarted(kubectl, waiting, idleSince);
+    if (!isLast) await failUnstarted(kubectl, waiting, state.pulls, idleSince);
     const awaited = pendingOf(workloads)
       .map(({ object }) => object)
       .filter((object) => !before?.has(versionOf(object)) && !skipsAwait(object));
@@ -57,10 +65,21 @@ export async function diagnoseDuring<Result extends { readonly failure: string |
     // Pulumi waits for a migration without a limit.
     const isOverdue = (object: KubeObject) =>
       !isMigration(object) && now - (unreadySince.get(versionOf(object)) ?? now) > overdueSeconds * 1000;
+    const overdue = awaited.filter(isOverdue);
+    const delayed = state.secondsSincePull < defaultProgressSeconds ? overdue : [];
     const failed = awaited.filter(
-      (object) => readinessOf(object).failed === true || causesOf(object).some(isFailure) || isOverdue(object),
+      (object) =>
+        readinessOf(object).failed === true ||
+        causesOf(object).some(isFailure) ||
+        (overdue.includes(object) && !delayed.includes(object)),
     );
-    return { ...state, failed };
+    const pulling = changed.flatMap((object) => {
+      const text = pullText(object, state.pulls);
+      return text === undefined ? [] : `${subjectOf(object, services).name} is ${text}`;
+    });
+    const news = [...state.news, ...pulling.filter((line) => !reportedPulls.has(line))];
+    for (const line of pulling) reportedPulls.add(line);
+    return { ...state, news, failed, delayed };
   };
   const report = async () => {
     for (const line of (await observe(false)).news) log(maskSecrets(line));
@@ -71,24 +90,26 @@ export async function diagnoseDuring<Result extends { readonly failure: string |
     result,
     lines: (last?.diagnoses ?? []).flatMap(({ lines }) => lines).map(maskSecrets),
     failed: last?.failed ?? [],
+    delayed: last?.delayed ?? [],
   };
 }
 
 /**
  * Pulumi waits for a migration without a limit, also if its pod can never start. Such a Job gets a deadline that has passed.
  *
- * @param idleSince by their UIDs, since when Jobs have had no running pod
+ * @param idleSince by their UIDs, since when Jobs have had no pod that runs or pulls its image
  */
 async function failUnstarted(
   kubectl: Kubectl,
   jobs: readonly KubeObject[],
+  pulls: readonly Pull[],
   idleSince: Map<unknown, number>,
 ): Promise<void> {
   for (const job of jobs) {
     const { name, namespace = "default", uid } = job.metadata;
     const isRunning = hasRunningPod(job, await getMany(kubectl, "pods", namespace));
     const now = performance.now();
-    if (isRunning || !idleSince.has(uid)) idleSince.set(uid, now);
+    if (isRunning || pullText(job, pulls) !== undefined || !idleSince.has(uid)) idleSince.set(uid, now);
     if (now - (idleSince.get(uid) ?? now) < startSeconds * 1000) continue;
     const patch = JSON.stringify({ spec: { activeDeadlineSeconds: startSeconds } });
     await kubectl.call([

@@ -6,6 +6,7 @@ import { liveEntry } from "../inventory/adopt.ts";
 import { refusedExitCode } from "../inventory/data-guards.ts";
 import { keepClaims } from "../inventory/keep-claims.ts";
 import { isOurs } from "../inventory/stack-home.ts";
+import { repeatJob } from "../planner/failed-jobs.ts";
 import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
 import type { Session } from "../session/session.ts";
 import { type CheckedStack, checkStack, findWorkloads, type PulumiRun } from "./check-stack.ts";
@@ -44,6 +45,7 @@ export async function superviseProgram(
   const { cluster } = checked;
   if (cluster !== undefined)
     await beforeWrite?.({ ...checked, kubectl: cluster.kubectl, changes: cluster.plan.changes });
+  if (cluster !== undefined) await repeatPlatformJobs(session, cluster);
   let built: readonly string[] = [];
   const earlier = await history?.();
   const isStale = cluster?.inventory !== undefined || Object.keys(earlier?.unproven ?? {}).length > 0;
@@ -84,10 +86,21 @@ function refuseTransfers({ cluster }: CheckedStack): void {
  * Whether it gets a new name is only known once its image is built.
  */
 function warnAboutReruns({ log }: Session, { cluster }: CheckedStack): void {
-  for (const { name } of cluster?.plan.reruns ?? [])
+  for (const name of (cluster?.plan.reruns ?? []).flatMap((rerun) => rerun.name ?? []))
     log(
       `warning: the settings of the failed job ${name} have changed, but pulumi up only runs it again if what it executes has changed; otherwise, use npx quorum job run ${name}`,
     );
+}
+
+/** The new Job has the name of the failed one, so Pulumi's state stays right, and its provider waits for it. */
+async function repeatPlatformJobs(
+  { log, timeoutSeconds }: Session,
+  { kubectl, plan }: NonNullable<CheckedStack["cluster"]>,
+): Promise<void> {
+  for (const { failed } of (plan.reruns ?? []).filter(({ name }) => name === undefined)) {
+    log(`${describe(identityOf(failed))} has failed, and runs again`);
+    await repeatJob(kubectl, failed, timeoutSeconds);
+  }
 }
 
 async function keepRemovedClaims(

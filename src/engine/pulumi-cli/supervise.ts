@@ -1,3 +1,4 @@
+import { list } from "../../plan/util/index.ts";
 import type { Rollout } from "../engine.ts";
 import { handToPulumi, isApplied, replaceAll } from "../inventory/adopt.ts";
 import { stopReplaced } from "../inventory/data-guards.ts";
@@ -35,6 +36,8 @@ export interface PulumiResult {
   readonly failure: string | undefined;
   /** Whether the failure may be Ctrl-C: the engine ends its program in the same way. @default false */
   readonly mayBeCancelled?: boolean;
+  /** Whether Pulumi can be started once more. @default false */
+  readonly isRepeatable?: boolean;
   /** The cluster, if the run has created or repaired it. @default that of the checks */
   readonly access?: KubectlTarget | undefined;
 }
@@ -91,11 +94,19 @@ export async function supervise(
     const jobs = await kubectl.get((await read()).filter(({ kind }) => kind === "Job").map(identityOf));
     await replaceAll(kubectl, jobs, { transfer: withUnmanagedLabels, isLeft: managesGeneratedLabels });
   }
-  const {
-    result,
-    lines: causes,
-    failed,
-  } = await diagnoseDuring((stuck) => write(report, stuck), read, { ...session, kubectl });
+  const runPulumi = (delayed?: readonly KubeObject[]) =>
+    diagnoseDuring((stuck) => write(report, stuck), read, { ...session, kubectl }, delayed);
+  let run = await runPulumi();
+  const isDelayed = () => run.delayed.length > 0 && run.failed.length === 0;
+  while (isDelayed() && run.result.isRepeatable === true && session.hasTimeout !== true) {
+    log(`${delayedLine(run.delayed)}; Pulumi runs again`);
+    run = await runPulumi(run.delayed);
+  }
+  const { result, lines: causes, failed } = run;
+  if (isDelayed())
+    throw new Error(
+      `${result.failure}\n${delayedLine(run.delayed)}; nothing is rolled back, and the same command continues the deployment`,
+    );
   if (result.mayBeCancelled === true && failed.length === 0) throw new Interrupted();
   // Pulumi's provider neither shows nor removes the fields that kubectl added.
   for (const { object, kubectlFields } of changes)
@@ -113,6 +124,9 @@ export async function supervise(
   if (inventory !== undefined) await kubectl.remove([identityOf(inventory)], timeoutSeconds);
   await guard.finish();
 }
+
+const delayedLine = (delayed: readonly KubeObject[]): string =>
+  `pulls of images have used up the time that Pulumi's provider waits for ${list(delayed.map(({ metadata }) => metadata.name))}`;
 
 function refuseFailure(lines: readonly (string | undefined)[]): void {
   const given = lines.filter((line) => line !== undefined);

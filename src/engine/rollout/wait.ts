@@ -4,6 +4,7 @@ import { list } from "../../plan/util/index.ts";
 import { subjectOf } from "../diagnosis/cause.ts";
 import type { Diagnosis } from "../diagnosis/diagnose.ts";
 import { Evidence } from "../diagnosis/evidence.ts";
+import { type Pull, pullText } from "../diagnosis/pulls.ts";
 import { type RolloutState, RolloutWatch, type WatchSettings } from "../diagnosis/rollout-watch.ts";
 import { SlowTerminations } from "../kubernetes/termination.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
@@ -23,14 +24,14 @@ import { podsOf, recentExit } from "../kubernetes/workload-pods.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
 import { isTaskRunning, isTerminal, verboseOnly } from "../../system/progress.ts";
 import type { AnswerWatch } from "./answers.ts";
-import { reportReady, reportUnready } from "./workload-tasks.ts";
+import { reportReady, reportUnready, runsPods } from "./workload-tasks.ts";
 import type { OffNodes } from "../kubernetes/off-nodes.ts";
 import { isPostgresCluster } from "../../plan/objects/index.ts";
 
 export interface WaitSettings extends WatchSettings {
   readonly log: (line: string) => void;
   readonly timeoutSeconds: number;
-  /** Whether the user has set the timeout. Otherwise it starts again while a migration runs. @default false */
+  /** Whether the user has set the timeout. Otherwise it starts again while a migration runs or an image is pulled. @default false */
   readonly hasTimeout?: boolean | undefined;
   /** Whether the command has no `--timeout`, as is the case for Pulumi's own. @default false */
   readonly lacksTimeoutOption?: boolean | undefined;
@@ -99,11 +100,12 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
   let podsSeen = started;
   let timedFrom = started;
   let diagnoses: readonly Diagnosis[] = [];
+  let pulls: readonly Pull[] = [];
   const diagnosisOf = (object: KubeObject) =>
     diagnoses.find(({ workload }) => keyOf(identityOf(workload)) === keyOf(identityOf(object)));
   while (identities.length > 0) {
     settings.assertLease?.();
-    const live = await pollObjects(identities, settings);
+    const live = await pollObjects(identities, pulls, settings);
     if (live.some(({ kind }) => kind === "PersistentVolumeClaim")) context ??= await readContext(kubectl);
     const erring = (await settings.answers?.observe(live)) ?? [];
     const failures = erring.filter(({ failure }) => failure !== undefined);
@@ -134,13 +136,13 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
     for (const object of live)
       if (!stranded.includes(object) && !pending.some((each) => each.object === object))
         reportReady(object, diagnosisOf(object));
-    for (const { object, reason } of pending) reportUnready(object, "running", reason, diagnosisOf(object));
+    for (const each of pending) reportRunning(each, pulls, diagnosisOf(each.object));
     if (pending.length === 0) {
       if (ready.length === workloads.length) return;
       identities = workloads;
       continue;
     }
-    const text = waitingFor(pending);
+    const text = waitingFor(withPulls(pending, pulls));
     if (text !== output) verboseOnly(log)(maskSecrets(text));
     output = text;
     const now = performance.now();
@@ -151,9 +153,14 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
     let isOver = now - timedFrom > timeoutSeconds * 1000;
     if (now - podsSeen > podLookSeconds * 1000 || failed.length > 0 || isOver) {
       podsSeen = now;
-      const state = await watch.observe(awaited, isOver);
-      if (awaited.some((object) => isAtLongWork(object, state.pods)) && settings.hasTimeout !== true)
-        [timedFrom, isOver] = [now, false];
+      const others = (settings.others ?? []).filter((each) => runsPods(each) && (isOver || isTaskRunning(keyOf(each))));
+      const state = await watch.observe(awaited, isOver, others);
+      pulls = state.pulls;
+      if (settings.hasTimeout !== true) {
+        const idleSeconds = awaited.some((object) => isAtLongWork(object, state.pods)) ? 0 : state.secondsSincePull;
+        timedFrom = Math.max(timedFrom, now - idleSeconds * 1000);
+        isOver = now - timedFrom > timeoutSeconds * 1000;
+      }
       const crashed = [...settled].filter(([key, object]) =>
         recentExit(podsOf(object, state.pods), readyAt.get(key) ?? 0),
       );
@@ -168,9 +175,10 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
         for (const each of pending) {
           const diagnosis = diagnosisOf(each.object);
           const hasFailed = isOver || stuck.includes(each) || diagnosis !== undefined;
-          reportUnready(each.object, hasFailed ? "failed" : "stopped", each.reason, diagnosis);
+          const reason = pullText(each.object, pulls) ?? each.reason;
+          reportUnready(each.object, hasFailed ? "failed" : "stopped", reason, diagnosis);
         }
-        throw await notReady(pending, stuck, diagnoses, settings);
+        throw await notReady(withPulls(pending, pulls), stuck, diagnoses, settings);
       }
       for (const line of slow.observe(awaited, state.pods, now)) log(line);
       if (settings.onDiagnoses !== undefined) settings.onDiagnoses(state);
@@ -182,6 +190,13 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
     // Visitors get the errors of a failing release until it is rolled back.
     await pause(erring.length > 0 ? 1000 : pollMilliseconds(now - started));
   }
+}
+
+const withPulls = (pending: readonly Pending[], pulls: readonly Pull[]): Pending[] =>
+  pending.map(({ object, reason }) => ({ object, reason: pullText(object, pulls) ?? reason }));
+
+function reportRunning({ object, reason }: Pending, pulls: readonly Pull[], diagnosis?: Diagnosis): void {
+  reportUnready(object, "running", pullText(object, pulls) ?? (object.kind === "Job" ? "running" : reason), diagnosis);
 }
 
 /** The pause grows with the time already waited: a controller only needs moments to see a change, and most pods start within a minute. */
@@ -231,6 +246,7 @@ function waitingFor(pending: readonly Pending[]): string {
 /** Reads the current state of the awaited objects. */
 async function pollObjects(
   identities: readonly ObjectIdentity[],
+  pulls: readonly Pull[],
   { kubectl, jobs, others = [] }: WaitSettings,
 ): Promise<KubeObject[]> {
   const keys = new Set(identities.map(keyOf));
@@ -242,7 +258,7 @@ async function pollObjects(
   for (const object of seen.filter((each) => !keys.has(keyOf(identityOf(each))))) {
     const { ready, reason } = readinessOf(object);
     if (ready) reportReady(object);
-    else reportUnready(object, "running", reason);
+    else reportRunning({ object, reason }, pulls);
   }
   return seen.filter((object) => keys.has(keyOf(identityOf(object))));
 }

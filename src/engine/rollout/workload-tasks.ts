@@ -16,7 +16,7 @@ function taskOf(object: KubeObject): Pick<Task, "id" | "name"> {
 
 /** Shows an object that is not ready, with what is known about the cause. */
 export function reportUnready(object: KubeObject, state: Task["state"], reason: string, diagnosis?: Diagnosis): void {
-  const text = diagnosis?.state ?? (object.kind === "Job" && state === "running" ? "running" : maskSecrets(reason));
+  const text = diagnosis?.state ?? maskSecrets(reason);
   // After a failure the command's error has them.
   const details = state === "running" ? diagnosis?.lines.map(maskSecrets) : undefined;
   reportTask({ ...taskOf(object), state, text, details });

@@ -50,7 +50,7 @@ export async function fetchDump(run: BackupRun, { snapshot, to = workingDirector
   // The pod ends by itself once no command wants it.
   await createJob(kubectl, { ...job, spec: withoutKeys(specOf(job), "activeDeadlineSeconds") });
   try {
-    const pod = await runningPod(kubectl, namespace, name, options.timeoutSeconds);
+    const pod = await runningPod(kubectl, namespace, name, options);
     const container = templateOf(job).spec?.containers[0]?.name ?? "";
     const inPod: InPod = (...command) => ["exec", "-n", namespace, pod, "-c", container, "--", ...command];
     const dump = await describeDump(run, inPod);

@@ -115,7 +115,7 @@ export async function fetchArchive(
   const job = await startJob(run, "backup", ["hold"]);
   const { namespace = "default", name: jobName } = job.metadata;
   try {
-    const pod = await runningPod(kubectl, namespace, jobName, options.timeoutSeconds);
+    const pod = await runningPod(kubectl, namespace, jobName, options);
     mkdirSync(to, { recursive: true });
     for (const file of [`${archive}.json`, archive]) {
       const target = join(to, file);

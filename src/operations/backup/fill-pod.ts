@@ -6,7 +6,7 @@ import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { boundedName, fillMountPath, untouchedExitCode, volumeFillScript } from "../../plan/platform/index.ts";
 import { printLine } from "../../system/output.ts";
 import { pause, refuseIfInterrupted } from "../../system/process.ts";
-import type { WorkloadRun } from "./stopped-workload.ts";
+import { podDeadline, type WorkloadRun } from "./stopped-workload.ts";
 
 interface Template {
   readonly image: string;
@@ -156,12 +156,9 @@ function podOf(name: string, namespace: string, image: string, { claim, template
 }
 
 /** Waits for a pod to run; false if its image has no shell. */
-async function hasStarted(
-  { kubectl, namespace, timeoutSeconds }: WorkloadRun,
-  name: string,
-  isLast: boolean,
-): Promise<boolean> {
-  const ends = performance.now() + timeoutSeconds * 1000;
+async function hasStarted(run: WorkloadRun, name: string, isLast: boolean): Promise<boolean> {
+  const { kubectl, namespace } = run;
+  const deadline = podDeadline(run, ["--field-selector", `metadata.name=${name}`]);
   for (;;) {
     const pod = await getOne(kubectl, "pod", namespace, name);
     const { phase, containerStatuses: [container] = [] } = statusOf(pod);
@@ -170,7 +167,7 @@ async function hasStarted(
     const hasFailed =
       phase === "Failed" || ["StartError", "RunContainerError", "ContainerCannotRun"].includes(reason ?? "");
     if (hasFailed && !isLast) return false;
-    if (hasFailed || performance.now() > ends)
+    if (hasFailed || (await deadline.isOver()))
       throw new Error(
         `the pod that copies the files does not start (${reason ?? phase ?? "missing"}); see kubectl describe pod ${name} -n ${namespace}`,
       );

@@ -105,7 +105,7 @@ async function savedSecrets(
   const job = volumeJob(await cronJobOf(run, backup), { mode: "hold", name: uniqueName(backup.job) });
   await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(job) });
   try {
-    const pod = await runningPod(kubectl, namespace, job.metadata.name, options.timeoutSeconds);
+    const pod = await runningPod(kubectl, namespace, job.metadata.name, options);
     const container = templateOf(job).spec?.containers[0]?.name ?? "";
     const command = scriptCommand("secrets", repository, secrets);
     const text = await kubectl.call(["exec", "-n", namespace, pod, "-c", container, "--", ...command], {

@@ -12,6 +12,7 @@ import {
   statusOf,
   hasEnded,
 } from "../../engine/kubernetes/live-fields.ts";
+import { StartDeadline } from "../../engine/diagnosis/start-deadline.ts";
 import { findHome } from "../../engine/inventory/find-home.ts";
 import { Lease } from "../../engine/inventory/lease.ts";
 import { withoutKeys } from "../../plan/util/index.ts";
@@ -152,11 +153,11 @@ export async function startWorkload(run: WorkloadRun, workload: StoppedWorkload,
   const { kubectl, namespace, timeoutSeconds } = run;
   const { kind, name, replicas } = workload;
   await scaleBack(run, workload);
-  const ends = performance.now() + timeoutSeconds * 1000;
+  const deadline = podDeadline(run, ["-l", selectorOf(workload)]);
   for (;;) {
     const { availableReplicas = 0 } = statusOf(await getOne(kubectl, kind, namespace, name));
     if (availableReplicas >= replicas) break;
-    if (performance.now() > ends)
+    if (await deadline.isOver())
       throw new Error(
         `${done}, but ${availableReplicas} of ${replicas} pods of ${kind} ${namespace}/${name} are available after ${timeoutSeconds} s; see kubectl describe pods -n ${namespace} -l ${selectorOf(workload)}`,
       );
@@ -164,6 +165,10 @@ export async function startWorkload(run: WorkloadRun, workload: StoppedWorkload,
   }
   printLine(`started ${replicas} pods of ${kind} ${name}`);
 }
+
+/** The deadline for pods of a run's namespace to start. @param selection the flags of `kubectl get pods` that select them */
+export const podDeadline = (run: WorkloadRun, selection: readonly string[]): StartDeadline =>
+  new StartDeadline(run.kubectl, ["-n", run.namespace, ...selection], { ...run, log: printLine });
 
 function selectorOf({ object, name }: StoppedWorkload): string {
   const { selector } = specOf(object);

@@ -3,10 +3,11 @@ import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
 import { diagnose } from "../../engine/diagnosis/diagnose.ts";
 import { Evidence } from "../../engine/diagnosis/evidence.ts";
+import { StartDeadline, type StartLimit } from "../../engine/diagnosis/start-deadline.ts";
 import { pause } from "../../system/process.ts";
 import { specOf, statusOf } from "../../engine/kubernetes/live-fields.ts";
 import { hasReason, NoResponseError } from "../../system/kubectl-errors.ts";
-import type { Log } from "../../system/output.ts";
+import { type Log, printToStderr } from "../../system/output.ts";
 import { isProgressLine, type JobProgress, podsOfJob, readProgress } from "./job-progress.ts";
 import { patch } from "./live-runs.ts";
 
@@ -64,7 +65,7 @@ export async function waitForJob(kubectl: Kubectl, job: KubeObject, options: Wai
   const examine = async (present: KubeObject): Promise<void> => {
     const progress = await readProgress(kubectl, present);
     examinedAt = performance.now();
-    if (progress.state === "running" || progress.state === "queued") progressedAt = examinedAt;
+    if (["running", "queued", "pulling"].includes(progress.state)) progressedAt = examinedAt;
     if (progress.endsItself === true && typeof specOf(present)["activeDeadlineSeconds"] === "number")
       await patch(kubectl, present, { spec: { activeDeadlineSeconds: null } });
     if (progress.state === "blocked" || isOver()) throw timeoutOf(present, progress, options);
@@ -106,7 +107,7 @@ function timeoutOf(job: KubeObject, { state, lines }: JobProgress, options: Wait
     options.hasTimeout === true
       ? `${title} has not finished after ${elapsed}; it keeps running: run the command again to wait for it`
       : `${title} has made no progress for ${elapsed}; it keeps trying: run the command again to wait for it, or end it with kubectl delete job ${name} -n ${namespace}`;
-  return new JobTimeoutError(message, state !== "starting");
+  return new JobTimeoutError(message, state !== "starting" && state !== "pulling");
 }
 
 /** Conditions of an object that are true. */
@@ -140,15 +141,16 @@ export async function runningPod(
   kubectl: Kubectl,
   namespace: string,
   job: string,
-  timeoutSeconds: number,
+  limit: Omit<StartLimit, "log">,
 ): Promise<string> {
-  const ends = performance.now() + timeoutSeconds * 1000;
+  const selection = ["-n", namespace, "-l", `batch.kubernetes.io/job-name=${job}`];
+  const deadline = new StartDeadline(kubectl, selection, { ...limit, log: printToStderr });
   for (;;) {
     const [pod] = await podsOfJob(kubectl, namespace, job);
     const { phase, containerStatuses } = statusOf(pod);
     if (pod !== undefined && containerStatuses?.some(({ state }) => state?.running !== undefined))
       return pod.metadata.name;
-    if (performance.now() > ends || phase === "Failed") {
+    if (phase === "Failed" || (await deadline.isOver())) {
       const present = await getOne(kubectl, "job", namespace, job);
       const lines = present === undefined ? [] : await explainJob(kubectl, present);
       throw new Error([`the pod of Job ${namespace}/${job} is not running`, ...lines].join("\n"));

@@ -11,7 +11,7 @@ import { backupOfLabel, drillLabel, progressPrefix, stalledPrefix } from "../../
 /** What an active Job is doing. */
 export interface JobProgress {
   /** A `queued` pod waits for that of another backup or drill. A `blocked` one will not start without a change. */
-  readonly state: "starting" | "blocked" | "queued" | "running" | "stalled";
+  readonly state: "starting" | "pulling" | "blocked" | "queued" | "running" | "stalled";
   readonly lines: readonly string[];
   /** Whether the pod measures its own progress, and ends when it has stalled. @default false */
   readonly endsItself?: boolean;
@@ -41,6 +41,7 @@ export async function readProgress(kubectl: Kubectl, job: KubeObject): Promise<J
   const diagnosis = await diagnose(job, { evidence: new Evidence(kubectl), pods, subject });
   const ahead = specOf(pod).nodeName === undefined ? await runAhead(kubectl, job, diagnosis) : undefined;
   if (ahead !== undefined) return { state: "queued", lines: [`waiting until ${ahead} has ended`] };
+  if (diagnosis?.causes[0]?.id === "pull") return { state: "pulling", lines: diagnosis.lines };
   const isFinal = diagnosis?.causes.some(({ id, blocks }) => id.startsWith("image") && blocks === "final") === true;
   return { state: isFinal ? "blocked" : "starting", lines: diagnosis?.lines ?? [] };
 }

@@ -7,7 +7,7 @@ import {
   trueCondition,
 } from "../../engine/kubernetes/live-fields.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
-import { replaceJob } from "../../engine/planner/failed-jobs.ts";
+import { repeatJob } from "../../engine/planner/failed-jobs.ts";
 import { withoutGeneratedFields } from "../../engine/planner/one-off.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { namespaceRoleOf } from "../../plan/calls/index.ts";
@@ -74,13 +74,8 @@ async function runOnce(run: JobRun, namespace: string, name: string, deployChang
     log(`Job ${titleOf((await runsOf(kubectl, namespace, name))[0] ?? last)} succeeded`);
     return true;
   }
-  // Under the same name, so that the next `up` finds it done.
-  const { apiVersion, kind, metadata } = last;
-  const annotations = withoutKeys(annotationsOf(last), lastLinesAnnotation);
-  const copy = { name: metadata.name, namespace, labels: metadata.labels ?? {}, annotations };
-  const spec = withoutKeys(withoutGeneratedFields(last), "suspend");
-  await replaceJob(kubectl, last, { apiVersion, kind, metadata: copy, spec }, deletionSeconds);
-  return followRun(run, name, (await getOne(kubectl, "job", namespace, metadata.name)) ?? last, repeatToFollow);
+  await repeatJob(kubectl, last, deletionSeconds);
+  return followRun(run, name, (await getOne(kubectl, "job", namespace, last.metadata.name)) ?? last, repeatToFollow);
 }
 
 /** A Job for a manual run of a CronJob, with changes to its pods. */

@@ -55,6 +55,7 @@ function select(store: Store, args: readonly string[]): KubeObject[] {
   const kinds = [...new Set(objects.map(({ kind }) => kind))].filter(isOfKinds(args[1] ?? ""));
   return objects
     .filter((object) => kinds.includes(object.kind) && matches(object, args))
+    .filter((object) => !args.includes("type=Warning") || object["type"] === "Warning")
     .sort((a, b) => compareText(a.metadata.name, b.metadata.name));
 }
 

@@ -1,15 +1,15 @@
 import { hash } from "node:crypto";
 import { annotationsOf, specOf, statusOf, templateOf } from "../../../src/engine/kubernetes/live-fields.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
-import { type Crashes, isReady, isTerminating, processOf, runPod, terminate } from "./kubelet.ts";
+import { type Crashes, isReady, isTerminating, processOf, type PullSeconds, runPod, terminate } from "./kubelet.ts";
 import { type Store, timestamp } from "./store.ts";
 
 const revisionAnnotation = "deployment.kubernetes.io/revision";
 const revisionLabel = "controller-revision-hash";
 
 /** Lets the kubelet and each controller act once. */
-export function reconcile(store: Store, crashes: Crashes): void {
-  for (const pod of store.list("Pod")) runPod(store, pod, crashes);
+export function reconcile(store: Store, crashes: Crashes, pullSeconds: PullSeconds): void {
+  for (const pod of store.list("Pod")) runPod(store, pod, crashes, pullSeconds);
   const controllers = { Deployment: rollDeployment, StatefulSet: rollStatefulSet, Job: runJob };
   for (const [kind, control] of Object.entries(controllers))
     for (const object of store.list(kind))
@@ -17,7 +17,7 @@ export function reconcile(store: Store, crashes: Crashes): void {
         ...object,
         status: { observedGeneration: object.metadata["generation"], ...control(store, object) },
       });
-  for (const pod of store.list("Pod")) if (pod["status"] === undefined) runPod(store, pod, crashes);
+  for (const pod of store.list("Pod")) if (pod["status"] === undefined) runPod(store, pod, crashes, pullSeconds);
 }
 
 const hashOf = (workload: KubeObject): string => hash("sha1", JSON.stringify(templateOf(workload))).slice(0, 10);
@@ -61,7 +61,7 @@ function currentReplicaSet(store: Store, deployment: KubeObject): KubeObject {
 
 /** A rolling update has one pod more than the replicas, and none unavailable. */
 function rollDeployment(store: Store, deployment: KubeObject): object {
-  const { replicas = 1, strategy } = specOf(deployment);
+  const { replicas = 1, strategy, progressDeadlineSeconds = 600 } = specOf(deployment);
   const current = currentReplicaSet(store, deployment);
   const sets = store.list("ReplicaSet", deployment);
   const oldPods = () => sets.flatMap((set) => (set === current ? [] : store.list("Pod", set)));
@@ -75,7 +75,14 @@ function rollDeployment(store: Store, deployment: KubeObject): object {
   while (podsOf(store, current).length < replicas && (isRecreated ? oldPods().length === 0 : all().length <= replicas))
     createPod(store, current);
   for (const set of sets) store.put({ ...set, status: countsOf(podsOf(store, set), deployment) });
-  return { ...countsOf(all(), deployment), updatedReplicas: podsOf(store, current).length };
+  const latest = podsOf(store, current).at(-1);
+  const waited = Date.now() - Date.parse(String(latest?.metadata["creationTimestamp"]));
+  const isLate = latest && !isReady(latest) && waited > progressDeadlineSeconds * 1000;
+  return {
+    ...countsOf(all(), deployment),
+    updatedReplicas: podsOf(store, current).length,
+    ...(isLate && { conditions: [{ type: "Progressing", status: "False", reason: "ProgressDeadlineExceeded" }] }),
+  };
 }
 
 /** Replaces one pod at a time, from the highest ordinal down, as the policy `Parallel` does. */
@@ -141,6 +148,11 @@ function runJob(store: Store, job: KubeObject): object {
   const [{ phase }, ended] = [statusOf(pod), { status: "True", lastTransitionTime: timestamp() }];
   if (phase === "Succeeded")
     return { succeeded: 1, completionTime: timestamp(), conditions: [{ type: "Complete", ...ended }] };
+  const ranSeconds = (Date.now() - Date.parse(String(job.metadata["creationTimestamp"]))) / 1000;
+  if (ranSeconds > Number(specOf(job)["activeDeadlineSeconds"] ?? Infinity)) {
+    if (pod !== undefined) store.remove(pod);
+    return { failed: 1, conditions: [{ type: "Failed", reason: "DeadlineExceeded", ...ended }] };
+  }
   if (phase !== "Failed") return { active: 1 };
   return { failed: 1, conditions: [{ type: "Failed", reason: "BackoffLimitExceeded", ...ended }] };
 }

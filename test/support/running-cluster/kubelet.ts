@@ -15,9 +15,13 @@ export interface Process {
 /** Decides whether a pod's process exits with an error. Otherwise it becomes ready, or completes its Job. */
 export type Crashes = (process: Process, pod: KubeObject) => boolean;
 
+/** The seconds that the pull of an image takes. */
+export type PullSeconds = (image: string) => number;
+
 const startMilliseconds = 1000;
-const backOffMilliseconds = 10_000;
 const stopMilliseconds = 5000;
+
+const backOffOf = ({ restarts }: Process): number => Math.min(10_000 * 2 ** restarts, 300_000);
 
 export const processOf = (pod: KubeObject): Process | undefined => pod["process"] as Process | undefined;
 export const isTerminating = ({ metadata }: KubeObject): boolean => metadata.deletionTimestamp !== undefined;
@@ -30,12 +34,16 @@ export function terminate(store: Store, pod: KubeObject): void {
 }
 
 /** Starts, restarts or removes a pod, and updates its status. */
-export function runPod(store: Store, pod: KubeObject, crashes: Crashes): void {
+export function runPod(store: Store, pod: KubeObject, crashes: Crashes, pullSeconds: PullSeconds): void {
   if (Date.parse(pod.metadata.deletionTimestamp ?? "") <= Date.now()) return store.remove(pod);
   if (isTerminating(pod) || hasEnded(pod)) return;
   const { containers, restartPolicy = "Always" } = podSpecOf(pod);
   const last = processOf(pod);
-  const starts = last === undefined || (crashes(last, pod) && Date.now() - last.startedAt >= backOffMilliseconds);
+  if (last === undefined && isPulling(store, pod, pullSeconds)) {
+    const containerStatuses = [{ name: containers[0]?.name, state: { waiting: { reason: "ContainerCreating" } } }];
+    return void store.put({ ...pod, status: { phase: "Pending", containerStatuses } });
+  }
+  const starts = last === undefined || (crashes(last, pod) && Date.now() - last.startedAt >= backOffOf(last));
   const process = starts && (!last || restartPolicy !== "Never") ? start(store, pod, (last?.restarts ?? -1) + 1) : last;
   const report = (phase: string, state: object, { ready = false, lastState = {} } = {}) => {
     const containerStatuses = [
@@ -59,6 +67,23 @@ export function runPod(store: Store, pod: KubeObject, crashes: Crashes): void {
   else if (restartPolicy !== "Always") report(fails ? "Failed" : "Succeeded", { terminated });
   else if (fails) report("Running", { waiting: { reason: "CrashLoopBackOff" } }, { lastState: { terminated } });
   else report("Running", { running: { startedAt } }, { ready: true });
+}
+
+/** Reports the start and the end of a pull as events. */
+function isPulling(store: Store, pod: KubeObject, pullSeconds: PullSeconds): boolean {
+  const { name, namespace = "", uid } = pod.metadata;
+  const image = podSpecOf(pod).containers[0]?.image ?? "";
+  if (pullSeconds(image) === 0) return false;
+  const report = (reason: string): KubeObject => {
+    const metadata = { name: `${String(uid)}.${reason}`, namespace };
+    const involvedObject = { kind: "Pod", name, uid };
+    const event = { apiVersion: "v1", kind: "Event", metadata, involvedObject, type: "Normal", reason };
+    const details = { message: `${reason} image "${image}"`, lastTimestamp: timestamp() };
+    return store.get("Event", namespace, metadata.name) ?? store.create({ ...event, ...details });
+  };
+  if (Date.now() - Date.parse(String(report("Pulling")["lastTimestamp"])) < pullSeconds(image) * 1000) return true;
+  report("Pulled");
+  return false;
 }
 
 /** @returns undefined if the pod refers to something that does not exist */

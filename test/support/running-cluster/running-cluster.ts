@@ -8,7 +8,7 @@ import { serveProgram } from "../served-programs.ts";
 import { json, type Response } from "../stored-cluster.ts";
 import { callApi } from "./api-server.ts";
 import { reconcile } from "./controllers.ts";
-import { type Crashes, isReady, processOf } from "./kubelet.ts";
+import { type Crashes, isReady, processOf, type PullSeconds } from "./kubelet.ts";
 import { Store } from "./store.ts";
 
 /**
@@ -19,6 +19,8 @@ export class RunningCluster {
   store: Store = new Store();
   /** @default a pod crashes if it has the variable CRASH */
   crashes: Crashes = ({ env }) => "CRASH" in env;
+  /** @default every image is there */
+  pullSeconds: PullSeconds = () => 0;
   /** Called after each call that changes the cluster. */
   onWrite: (() => void) | undefined;
   /** The local ports of the servers that stand for all pods, by their answer. */
@@ -53,7 +55,7 @@ export class RunningCluster {
   }
 
   #reconcile(): void {
-    reconcile(this.store, this.crashes);
+    reconcile(this.store, this.crashes, this.pullSeconds);
     this.#reconciledAt = Date.now();
   }
 
