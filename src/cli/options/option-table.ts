@@ -35,7 +35,7 @@ export const optionTable = {
   timeout: {
     type: "string",
     value: "SECONDS",
-    help: "timeout for resources to become ready or to be deleted (default: 300, or more for slow starts and trials, and none while a migration runs)",
+    help: "timeout for resources to become ready or to be deleted (default: 300, or more for slow starts and trials, and none while a migration runs or an image is pulled)",
   },
   compile: {
     type: "boolean",

@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { forwardPort } from "../../system/port-forward.ts";
-import { isFailedRequest, isNodeFailure, type Kubectl, KubectlError, NoResponseError } from "../kubernetes/kubectl.ts";
-import { type ContainerStatus, type LiveEvent, type LiveProbe, podSpecOf, specOf } from "../kubernetes/live-fields.ts";
-import { getItems } from "../kubernetes/read-objects.ts";
+import { isFailedRequest, isNodeFailure, type Kubectl, NoResponseError } from "../kubernetes/kubectl.ts";
+import { type ContainerStatus, type LiveProbe, podSpecOf, specOf } from "../kubernetes/live-fields.ts";
 import type { KubeObject } from "../runtime/objects.ts";
+import { Listings } from "./listings.ts";
 import { logMask } from "./log-mask.ts";
 import { readSockets, type Sockets } from "./sockets.ts";
 
@@ -14,9 +14,8 @@ const logLines = 200;
 const messageBytes = 2048;
 
 /** What the cluster tells about failing pods at one moment. Each part is read when it is first needed, and is empty without permission. */
-export class Evidence {
+export class Evidence extends Listings {
   readonly #kubectl: Kubectl;
-  readonly #lists = new Map<string, Promise<readonly unknown[] | undefined>>();
   readonly #logs: Map<string, readonly string[]>;
   readonly #nodeSeconds: number;
   /** One answer shows that a node is up, even if a process in another pod is slow. */
@@ -27,6 +26,7 @@ export class Evidence {
    * @param nodeSeconds the longest wait for a node, which must not hold up the diagnosis of the pods on others
    */
   constructor(kubectl: Kubectl, logs = new Map<string, readonly string[]>(), nodeSeconds = 15) {
+    super(kubectl);
     this.#kubectl = kubectl;
     this.#logs = logs;
     this.#nodeSeconds = nodeSeconds;
@@ -40,40 +40,6 @@ export class Evidence {
   /** Sends no request to the pods of these nodes. */
   skipNodes(names: Iterable<string>): void {
     for (const name of names) this.#nodes.set(name, "skipped");
-  }
-
-  /** @param args arguments of `kubectl get` */
-  list<Item = KubeObject>(...args: string[]): Promise<readonly Item[] | undefined> {
-    const key = args.join(" ");
-    const items =
-      this.#lists.get(key) ??
-      getItems(this.#kubectl, args).catch((error: unknown): undefined => {
-        if (!(error instanceof KubectlError)) throw error;
-      });
-    this.#lists.set(key, items);
-    return items as Promise<readonly Item[] | undefined>;
-  }
-
-  /** Of the whole cluster, or else of this namespace. */
-  async everywhere(kind: string, namespace: string): Promise<readonly KubeObject[]> {
-    return (await this.list(kind, "-A")) ?? (await this.list(kind, "-n", namespace)) ?? [];
-  }
-
-  /** The warnings of a namespace, the latest first. */
-  async warnings(namespace: string = "default"): Promise<LiveEvent[]> {
-    const events = await this.list<LiveEvent>("events", "-n", namespace, "--field-selector", "type=Warning");
-    // A controller whose write has met another one's tries again, so such a warning is never the cause.
-    const causes = (events ?? []).filter(({ message = "" }) => !message.includes("the object has been modified"));
-    return causes.toSorted((a, b) => lastSeen(b) - lastSeen(a));
-  }
-
-  async warningsOf(object: KubeObject): Promise<LiveEvent[]> {
-    return (await this.warnings(object.metadata.namespace)).filter((event) => isAbout(event, object));
-  }
-
-  /** All events of a namespace's pods, also the normal ones. */
-  async podEvents(namespace: string = "default"): Promise<readonly LiveEvent[]> {
-    return (await this.list<LiveEvent>("events", "-n", namespace, "--field-selector", "involvedObject.kind=Pod")) ?? [];
   }
 
   /** The end of the log of a container's last completed run, without secrets. */
@@ -187,15 +153,7 @@ export class Evidence {
   }
 }
 
-/** Compares the UID too, as the pods of a StatefulSet have the names of their predecessors. */
-export const isAbout = ({ involvedObject: about }: LiveEvent, { kind, metadata }: KubeObject): boolean =>
-  about.kind === kind && about.name === metadata.name && (about.uid ?? metadata["uid"]) === metadata["uid"];
-
 function withoutAnswer(error: unknown): undefined {
   if (isFailedRequest(error)) return undefined;
   throw error;
-}
-
-export function lastSeen({ lastTimestamp, series, eventTime, metadata }: LiveEvent): number {
-  return Date.parse(series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp);
 }

@@ -11,7 +11,8 @@ import type { KubeObject } from "../runtime/objects.ts";
 import { wrongAddresses } from "./addresses.ts";
 import { type Cause, duration, secondsBetween, settingOf, type Subject } from "./cause.ts";
 import { blockedInLog } from "./connections.ts";
-import { type Evidence, lastSeen } from "./evidence.ts";
+import type { Evidence } from "./evidence.ts";
+import { lastSeen } from "./listings.ts";
 import { excerpt, logHints, memorySetting } from "./log-hints.ts";
 import { failedProbe, probeSeconds } from "./probes.ts";
 

@@ -10,7 +10,8 @@ import {
 } from "../kubernetes/live-fields.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 import { type Cause, secondsBetween, settingOf, type Subject } from "./cause.ts";
-import { type Evidence, lastSeen } from "./evidence.ts";
+import type { Evidence } from "./evidence.ts";
+import { lastSeen } from "./listings.ts";
 import { startFailure } from "./exits.ts";
 import { clusterRegistry } from "../../plan/images/index.ts";
 

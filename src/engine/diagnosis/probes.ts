@@ -2,7 +2,8 @@ import { list } from "../../plan/util/index.ts";
 import { type ContainerStatus, containerOf, type LiveContainer, type LiveProbe } from "../kubernetes/live-fields.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 import { type Cause, secondsBetween, settingOf, type Subject } from "./cause.ts";
-import { type Evidence, lastSeen } from "./evidence.ts";
+import type { Evidence } from "./evidence.ts";
+import { lastSeen } from "./listings.ts";
 import { hasSidecar, reverseProxyFix, sidecarName } from "./sidecar.ts";
 import { isLoopback, showEnd, type Sockets } from "./sockets.ts";
 

@@ -1,7 +1,7 @@
 import { type LiveEvent, statusOf } from "../kubernetes/live-fields.ts";
 import { selects } from "../kubernetes/workload-pods.ts";
 import type { KubeObject, ObjectIdentity } from "../runtime/objects.ts";
-import { type Evidence, isAbout, lastSeen } from "./evidence.ts";
+import { isAbout, lastSeen, type Listings } from "./listings.ts";
 
 /** The download of an image by a kubelet, including its time in the kubelet's queue. */
 export interface Pull {
@@ -40,9 +40,9 @@ export function mayBePulling(pod: KubeObject): boolean {
 }
 
 /** The slow pulls of pods, as far as the cluster still has their events, which is an hour by default. */
-export async function readPulls(pods: readonly KubeObject[], evidence: Evidence): Promise<Pull[]> {
+export async function readPulls(pods: readonly KubeObject[], listings: Listings): Promise<Pull[]> {
   const read = async (pod: KubeObject): Promise<Pull[]> => {
-    const events = (await evidence.podEvents(pod.metadata.namespace)).filter((event) => isAbout(event, pod));
+    const events = (await listings.podEvents(pod.metadata.namespace)).filter((event) => isAbout(event, pod));
     // A kubelet cancels the pull of a pod that is stopped, without an event.
     return slowPulls(events).flatMap((pull) => (isActive(pull) && !mayBePulling(pod) ? [] : { ...pull, pod }));
   };
@@ -56,7 +56,7 @@ export async function readPulls(pods: readonly KubeObject[], evidence: Evidence)
  * @param needsEnded whether to read the events of running pods too
  */
 export async function readRolloutPulls(
-  evidence: Evidence,
+  listings: Listings,
   listed: readonly KubeObject[],
   objects: readonly ObjectIdentity[],
   needsEnded: boolean,
@@ -64,14 +64,14 @@ export async function readRolloutPulls(
   const byNamespace = Map.groupBy(listed, ({ metadata }) => metadata.namespace);
   const namespaces = [...new Set(objects.flatMap(({ namespace }) => namespace ?? []))];
   const pods = await Promise.all(
-    namespaces.map(async (name) => byNamespace.get(name) ?? (await evidence.list("pods", "-n", name)) ?? []),
+    namespaces.map(async (name) => byNamespace.get(name) ?? (await listings.list("pods", "-n", name)) ?? []),
   );
   const jobs = new Set(objects.flatMap(({ kind, name }) => (kind === "Job" ? name : [])));
   const isOfOtherJob = ({ metadata: { labels = {} } }: KubeObject) =>
     jobNameLabel in labels && !jobs.has(labels[jobNameLabel] ?? "");
   return readPulls(
     pods.flat().filter((pod) => !isOfOtherJob(pod) && (needsEnded || mayBePulling(pod))),
-    evidence,
+    listings,
   );
 }
 

@@ -1,5 +1,5 @@
-import type { Kubectl } from "../kubernetes/kubectl.ts";
-import { Evidence } from "./evidence.ts";
+import type { KubectlCaller } from "../kubernetes/read-objects.ts";
+import { Listings } from "./listings.ts";
 import { isActive, mayBePulling, readPulls } from "./pulls.ts";
 
 export interface StartLimit {
@@ -14,7 +14,7 @@ const lookMilliseconds = 5000;
 
 /** The end of a wait for pods to start. Its time begins again while one of them pulls an image. */
 export class StartDeadline {
-  readonly #kubectl: Kubectl;
+  readonly #kubectl: KubectlCaller;
   readonly #selection: readonly string[];
   readonly #limit: StartLimit;
   readonly #shown = new Set<string>();
@@ -22,16 +22,16 @@ export class StartDeadline {
   #lookedAt = performance.now();
 
   /** @param selection the flags with which `kubectl get pods` finds the pods */
-  constructor(kubectl: Kubectl, selection: readonly string[], limit: StartLimit) {
+  constructor(kubectl: KubectlCaller, selection: readonly string[], limit: StartLimit) {
     [this.#kubectl, this.#selection, this.#limit] = [kubectl, selection, limit];
   }
 
   async isOver(): Promise<boolean> {
     const { timeoutSeconds, hasTimeout = false, log } = this.#limit;
     if (performance.now() - this.#lookedAt >= lookMilliseconds) {
-      const evidence = new Evidence(this.#kubectl);
-      const pods = (await evidence.list("pods", ...this.#selection)) ?? [];
-      const pulls = (await readPulls(pods.filter(mayBePulling), evidence)).filter(isActive);
+      const listings = new Listings(this.#kubectl);
+      const pods = (await listings.list("pods", ...this.#selection)) ?? [];
+      const pulls = (await readPulls(pods.filter(mayBePulling), listings)).filter(isActive);
       this.#lookedAt = performance.now();
       if (pulls.length > 0 && !hasTimeout) this.#timedFrom = this.#lookedAt;
       for (const { pod, image } of pulls) {

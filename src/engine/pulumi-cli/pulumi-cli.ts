@@ -15,7 +15,7 @@ import { deletedOf } from "../inventory/removals.ts";
 import { kubeconfigPath } from "../kubernetes/cluster-access.ts";
 import type { KubectlTarget } from "../kubernetes/kubectl.ts";
 import { deleteJob } from "../planner/failed-jobs.ts";
-import { describe, pulumiId } from "../runtime/objects.ts";
+import { describe, identityOf, pulumiId } from "../runtime/objects.ts";
 import type { Registration } from "../runtime/registration.ts";
 import { evaluate, openCluster, reportHiddenSecrets, type Session } from "../session/session.ts";
 import type { Target } from "../targets.ts";

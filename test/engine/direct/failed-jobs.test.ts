@@ -33,7 +33,7 @@ async function rerunsAfter(edit: Edit, type = "Failed"): Promise<string[]> {
     deployed.map(({ object }) => (object.kind === "Job" ? { ...object, status } : object)),
   );
   const { changes } = await planChanges(kubectl, plainHome("dev"), planWaves(await objectsOf(edit)));
-  return (await findReruns(kubectl, changes)).map(({ name }) => name);
+  return (await findReruns(kubectl, changes)).map(({ name }) => name ?? "");
 }
 
 describe("a failed job runs again after a change of", () => {

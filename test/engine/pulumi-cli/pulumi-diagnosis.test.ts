@@ -51,6 +51,39 @@ test("the CLI is stopped for a changed Deployment that is stuck beyond its deadl
   expect(failed).toEqual([late("web", 2)]);
 });
 
+test.each([
+  ["is in a pull", undefined, [], ["db"]],
+  ["has had ten minutes since its pull", 590, ["db"], []],
+])("a StatefulSet that %s when the provider gives up", async (_title, endedSecondsAgo, failedNames, delayedNames) => {
+  const ago = (seconds: number) => new Date(Date.now() - seconds * 1000).toISOString();
+  const event = (reason: string, seconds: number) => ({
+    ...object("Event", reason, { namespace: "apps" }),
+    ...{ reason, message: 'image "postgres:18"', lastTimestamp: ago(seconds) },
+    involvedObject: { kind: "Pod", name: "db-0" },
+  });
+  const pod = object("Pod", "db-0", {
+    namespace: "apps",
+    metadata: { labels: { app: "db" }, creationTimestamp: ago(600) },
+    spec: { containers: [{ name: "db" }] },
+    status: { containerStatuses: [{ name: "db", state: { waiting: { reason: "ContainerCreating" } } }] },
+  });
+  const ended = endedSecondsAgo === undefined ? [] : [event("Pulled", endedSecondsAgo)];
+  const { kubectl } = new FakeCluster([pod, event("Pulling", 600), ...ended]);
+  let reads = 0;
+  const gaveUp = Promise.withResolvers<{ failure: string }>();
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => reads * 300_000);
+  onTestFinished(() => clock.mockRestore());
+  const read = () => {
+    if (++reads === 4) gaveUp.resolve({ failure: "timed out" });
+    return Promise.resolve(reads === 1 ? [] : [{ ...deployment("db", 1), kind: "StatefulSet" }]);
+  };
+  const log = vi.fn();
+  const { failed, delayed } = await diagnoseDuring(() => gaveUp.promise, read, { kubectl, log });
+  const names = [failed, delayed].map((objects) => objects.map(({ metadata }) => metadata.name));
+  expect(names).toEqual([failedNames, delayedNames]);
+  expect(log.mock.calls.flat()).toEqual(delayedNames.map(() => "apps/db is pulling postgres:18"));
+});
+
 test("only a migration that has had no running pod for ten minutes gets a deadline, which ends the CLI's wait", async () => {
   const job = (name: string, annotations: object = { [migrationAnnotation]: "true" }) =>
     object("Job", name, {

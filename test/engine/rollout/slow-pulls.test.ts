@@ -89,6 +89,7 @@ test("up repeats a failed Job of the platform, but none of quorum:jobs or of a m
   expect((await world.run("preview")).text).toContain("~ job generated-secrets-apps runs again");
   expect(runs()).toEqual(failed);
   await world.run("up");
+  await world.settle();
   const repeated = runs();
   expect(repeated["gene"]).toEqual([expect.not.stringMatching(`^${String(failed["gene"]?.[0])}$`), 1]);
   expect(Object.keys(repeated).sort()).toEqual(["gene", "impo", "once"]);
