@@ -64,8 +64,9 @@ export const isNodeFailure = (error: unknown): boolean =>
  * The error of a failed kubectl.
  *
  * @param cluster the cluster's name in messages
+ * @param isOnServers whether the cluster runs on the servers of a stack file
  */
-export function errorOf(stderr: string, cluster: string): Error {
+export function errorOf(stderr: string, cluster: string, isOnServers: boolean = false): Error {
   const lines = errorLines(stderr);
   // A login plugin writes to kubectl's standard error, and its words can resemble any answer of an API server.
   if (/getting credentials: /.test(aboutApiServer(lines))) {
@@ -76,7 +77,7 @@ export function errorOf(stderr: string, cluster: string): Error {
       `the login to ${cluster} has failed; repair the kubeconfig's login plugin, or log in again (kubectl get ns must work):\n${output}`,
     );
   }
-  return unreachable(aboutApiServer(lines), cluster) ?? new KubectlError(lines);
+  return unreachable(aboutApiServer(lines), cluster, isOnServers) ?? new KubectlError(lines);
 }
 
 /** Whether a failed kubectl found nothing at the cluster's address, or met a fault that may pass; undefined for any other failure. */
@@ -136,8 +137,11 @@ const transient = new RegExp(
     .join("|"),
 );
 
+/** The path of the kubeconfig for a stack's hosts, with the stack's name as a group. */
+export const stackKubeconfig: RegExp = /\.quorum[/\\]([\w.-]+)\.kubeconfig$/;
+
 /** One message for a cluster that is unreachable or denies access, regardless of the request. */
-function unreachable(message: string, cluster: string): Error | undefined {
+function unreachable(message: string, cluster: string, isOnServers: boolean): Error | undefined {
   const context = /context was not found for specified context: (\S+)|context "([^"]+)" does not exist/.exec(message);
   if (context !== null) {
     return new Error(
@@ -154,7 +158,7 @@ function unreachable(message: string, cluster: string): Error | undefined {
   const [, certificate] =
     /^(?:Unable to connect to the server|error: unable to recognize).*x509: (.*)/m.exec(message) ?? [];
   if (certificate !== undefined) {
-    const [, stack] = /\.quorum[/\\]([\w.-]+)\.kubeconfig$/.exec(cluster) ?? [];
+    const [, stack] = stackKubeconfig.exec(cluster) ?? [];
     const fix = certificate.includes("has expired")
       ? `check this machine's clock, and renew the certificate (npx quorum control-plane renew${stack === undefined ? ", if quorum has created the cluster" : ` --stack ${stack}`})`
       : "check that the kubeconfig is that of the cluster at this address";
@@ -165,13 +169,16 @@ function unreachable(message: string, cluster: string): Error | undefined {
     const address = /(?:dial tcp:? (?:lookup )?|connection to the server )([^:\s]+:\d+|\[[^\]]+\]:\d+)/.exec(
       message,
     )?.[1];
+    const fix = isOnServers
+      ? "check its servers and the network connection; if they have moved, set their new addresses in quorum:controlPlane.hosts, which a tenant gets from the cluster's owner"
+      : "start it (npx quorum local status, for the local one) or fix the network connection";
     return new NoResponseError(
-      `${cluster} is unreachable${address === undefined ? "" : ` at ${address}`} (${reason.replace(/^\w+ refused/, "connection refused")}); start it (npx quorum local status, for the local one) or fix the network connection`,
+      `${cluster} is unreachable${address === undefined ? "" : ` at ${address}`} (${reason.replace(/^\w+ refused/, "connection refused")}); ${fix}`,
     );
   }
   const [fault] = transient.exec(message) ?? [];
   if (fault === undefined) return undefined;
   return new NoResponseError(
-    `${cluster} does not serve requests (${fault}); check its API servers and their load balancer (npx quorum local status, for the local one), and run the command again`,
+    `${cluster} does not serve requests (${fault}); check its API servers and their load balancer${isOnServers ? "" : " (npx quorum local status, for the local one)"}, and run the command again`,
   );
 }

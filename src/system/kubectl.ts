@@ -19,6 +19,7 @@ import {
   mayBeStarting,
   NoResponseError,
   outageOf,
+  stackKubeconfig,
 } from "./kubectl-errors.ts";
 import { isLogin, repeatLogin } from "./ssh-login.ts";
 
@@ -147,14 +148,14 @@ export class KubectlClient {
       return proxied;
     }
     const ends = performance.now() + (timeoutSeconds ?? outageSeconds) * 1000;
-    let startupEnds: number | undefined;
+    const startup: Pick<ReadProxy, "startupEnds"> = this.#sharedProxy() ?? { startupEnds: undefined };
     for (let tries = 1; ; tries++) {
       const result = await runProcess(this.#settings.path, this.#withCluster(argv), call);
       if (result.code !== 0 && call.signal?.aborted === true) return { ...result, stderr: "no answer in time" };
       const message = result.code === 0 ? "" : result.stderr;
       if (idempotent && mayBeStarting(message, tries > 1)) {
-        startupEnds ??= Math.min(ends, performance.now() + startupSeconds * 1000);
-        if (performance.now() > startupEnds) return result;
+        startup.startupEnds ??= performance.now() + startupSeconds * 1000;
+        if (performance.now() > Math.min(ends, startup.startupEnds)) return result;
         await sleep(1000);
         continue;
       }
@@ -168,6 +169,7 @@ export class KubectlClient {
         if (shared !== undefined) shared.isKept = true;
         return result;
       }
+      startup.startupEnds = undefined;
       await this.#chooseServer(true);
       const mayRecover = this.#hasResponded || (outage === "transient" && tries < firstAttempts);
       if (!idempotent || !mayRecover || performance.now() > ends) return result;
@@ -177,7 +179,12 @@ export class KubectlClient {
 
   /** The error that a failed command reports. */
   protected failure(stderr: string): Error {
-    return errorOf(stderr, this.#clusterName());
+    const { kubeconfig = "" } = this.#settings.access;
+    // Only the hosts on this machine hand out the certificate of their administrator.
+    const isOnServers =
+      stackKubeconfig.test(kubeconfig) &&
+      attempt(() => readFileSync(kubeconfig, "utf8"))?.includes("client-certificate-data") !== true;
+    return errorOf(stderr, this.#clusterName(), isOnServers);
   }
 
   #clusterName(): string {

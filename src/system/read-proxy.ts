@@ -46,6 +46,8 @@ export function sharedProxy(keyOf: () => string): ReadProxy | undefined {
 export class ReadProxy {
   /** Whether it serves single reads too, until it is stopped. */
   isKept = false;
+  /** Until when a refusal may mean that the API server is still starting. A command waits for that once, and not with each request. */
+  startupEnds: number | undefined;
   /** The API server's lists of versions and of resources, by their path. */
   readonly discovery = new Map<string, Promise<unknown>>();
   #reads = 0;

@@ -11,6 +11,8 @@ interface MissingKubeconfig {
   readonly reason: string;
   /** Whether a host could not be asked, so that the stack may well be deployed. */
   readonly isUnread: boolean;
+  /** Whether the installation of the cluster has begun, but not ended. */
+  readonly isUnfinished: boolean;
 }
 
 /** The attempt for each stack file, so that a command asks new servers, or waits for one that is off, only once. */
@@ -45,18 +47,19 @@ export async function logIn(stack: Stack): Promise<MissingKubeconfig | undefined
   const {
     output,
     failures: [failure],
+    isUnfinished = false,
   } = await fetchKubeconfig(stack).catch((error: unknown) => {
     if (error instanceof Interrupted) throw error;
     // This machine lacks the key, or the client.
-    return { output: undefined, failures: [(error as Error).message] };
+    return { output: undefined, failures: [(error as Error).message], isUnfinished: false };
   });
   if (output !== undefined) return undefined;
   const reason =
     failure === undefined
-      ? `stack ${stack.name} is not deployed yet; run npx quorum up --stack ${stack.name}`
+      ? `stack ${stack.name} is not deployed yet${isUnfinished ? ", as the installation of Kubernetes has not finished" : ""}; run npx quorum up --stack ${stack.name}`
       : `the kubeconfig of stack ${stack.name} cannot be read from its hosts: ${failure}\nwithout SSH access, set KUBECONFIG to a file from an administrator's npx quorum credentials create`;
   const file = kubeconfigFile(workspace, stack.name);
   if (existsSync(file) && validLogin(file) === undefined)
     saveLogin(file, { failure: reason, until: Date.now() + retryMilliseconds });
-  return { reason, isUnread: failure !== undefined };
+  return { reason, isUnread: failure !== undefined, isUnfinished };
 }

@@ -12,7 +12,12 @@ import {
   printKubeconfig,
   type StepContext,
 } from "../../plan/control-plane/layout/index.ts";
-import { loginScript, replaceStateCredentialScript, tenantLoginScript } from "../../plan/control-plane/steps/index.ts";
+import {
+  loginScript,
+  replaceStateCredentialScript,
+  tenantLoginScript,
+  unfinishedMarker,
+} from "../../plan/control-plane/steps/index.ts";
 import { attempt, lines, listOf, mapOf, parseYaml } from "../../plan/util/index.ts";
 import { writePrivate } from "../../system/files.ts";
 import { printToStderr } from "../../system/output.ts";
@@ -26,6 +31,8 @@ interface Answer {
   readonly output?: string;
   /** The message of each login that has failed, and of each host that is not the stack's. */
   readonly failures: readonly string[];
+  /** Whether a host without a kubeconfig has begun its installation. @default false */
+  readonly isUnfinished?: boolean;
 }
 
 /** A certificate is replaced this long before its end, as a request may take that long to arrive. */
@@ -96,18 +103,20 @@ function tenantLogins(stack: Stack, user: string, knownAuthority: string | undef
 /** Runs one script after another, until one prints a kubeconfig. */
 async function askHosts(scripts: readonly HostScript[]): Promise<Answer> {
   const failures: string[] = [];
+  let isUnfinished = false;
   using ssh = new Ssh(workspace);
   for (const [address, script] of scripts) {
     try {
       const { code, stdout, stderr } = await runOn(ssh, address(), script);
       if (code === 0 && stdout.includes("clusters")) return { output: stdout, failures };
+      isUnfinished ||= stdout.trim() === unfinishedMarker;
       if (code !== 0) failures.push(...lastLines(stderr, 1));
     } catch (error) {
       if (!(error instanceof HostUnreachable)) throw error;
       failures.push(error.message);
     }
   }
-  return { failures };
+  return { failures, isUnfinished };
 }
 
 /** A team often shares its login on the hosts, so the name is that of the user's commits. A certificate has room for 64 characters. */

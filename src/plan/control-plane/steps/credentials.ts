@@ -1,4 +1,11 @@
-import { adminKubeconfig, pki, type PlannedHost, printKubeconfig, type StepContext } from "../layout/index.ts";
+import {
+  adminKubeconfig,
+  hostDirectory,
+  pki,
+  type PlannedHost,
+  printKubeconfig,
+  type StepContext,
+} from "../layout/index.ts";
 import { otherStackLines } from "./host-owner.ts";
 import { lines, prelude, shellQuote, shellText } from "../../util/index.ts";
 import { preemptibleClass } from "../../catalog/index.ts";
@@ -13,9 +20,18 @@ interface LoginHost {
 const withoutCredential = ({ address, sshAddress = address }: LoginHost): string =>
   `${printKubeconfig(sshAddress)} | sed '/^ *client-.*-data: /d'`;
 
+/** The answer of a host whose installation of Kubernetes has begun, but not ended. */
+export const unfinishedMarker = "# unfinished";
+
+/**
+ * kubeadm writes the administrator's kubeconfig long before the API server accepts it. A recovery runs `kubeadm init` too, but its cluster
+ * has data, and so must not pass for a new one.
+ */
+const isInitUnfinished = `[ -e ${hostDirectory}/init.started ] && [ ! -e ${hostDirectory}/init.done ] && [ ! -e ${hostDirectory}/recoveries ]`;
+
 /**
  * Prints the cluster's kubeconfig, the host's time and a kubeconfig with a person's certificate, as three YAML documents. It prints nothing
- * on a host without a cluster, and needs no API server.
+ * on a host without a cluster, only `unfinishedMarker` if its installation has begun but not ended, and needs no API server.
  *
  * @param knownAuthority the CA, as a kubeconfig has it, for which the person needs no new certificate
  */
@@ -24,6 +40,7 @@ export function loginScript(context: StepContext, host: PlannedHost, user: strin
     prelude,
     // With a wrong address, the kubeconfig of another cluster must not replace the stack's.
     otherStackLines(context, host),
+    `if ${isInitUnfinished} || { [ -e ${hostDirectory}/cluster ] && [ ! -e ${adminKubeconfig} ]; }; then echo ${shellQuote(unfinishedMarker)}; exit 0; fi`,
     loginLines(host, user, knownAuthority),
   );
 }
@@ -33,7 +50,7 @@ export function tenantLoginScript(context: string, host: LoginHost, user: string
   const other = `quorum:controlPlane.context is ${context}, but ${host.address} has another cluster; correct that key or quorum:controlPlane.hosts, as its context is `;
   return lines(
     prelude,
-    `[ -e ${adminKubeconfig} ] || fail ${shellQuote(`${host.address} has no cluster; deploy the stack that owns it first`)}`,
+    `[ -e ${adminKubeconfig} ] && ! { ${isInitUnfinished}; } || fail ${shellQuote(`${host.address} has no cluster; deploy the stack that owns it first`)}`,
     `its_context=$(sed -n 's/^current-context: //p' ${adminKubeconfig})`,
     `[ "$its_context" = ${shellQuote(context)} ] || fail ${shellQuote(other)}"$its_context"`,
     loginLines(host, user, knownAuthority),

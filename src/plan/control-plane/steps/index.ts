@@ -21,4 +21,10 @@ export {
 export { pipedStep } from "./piped-step.ts";
 export { changedAddressProblem, hasOneHost, movingFile } from "./changed-address.ts";
 export { configOf } from "./renewal.ts";
-export { loginScript, offerScript, tenantLoginScript, replaceStateCredentialScript } from "./credentials.ts";
+export {
+  loginScript,
+  offerScript,
+  tenantLoginScript,
+  replaceStateCredentialScript,
+  unfinishedMarker,
+} from "./credentials.ts";
