@@ -261,7 +261,7 @@ const table = {
       ...ingress,
       ...["src/cli/init/", "src/operations/images/cluster-images", "src/operations/scan/fetch-image"],
       ...["src/plan/previews/", "src/operations/previews/", "components/programs/registry-proxy"],
-      ...under("src/operations/deploy", "certificates check-capacity dns-records hold-orders unchanged-hosts"),
+      ...under("src/operations/deploy", "certificates check-capacity dns-target hold-orders unchanged-hosts"),
       ...under("src", "plan/capacity/ plan/platform/registry program/cluster-registry"),
       ...under("src/config", "acme cluster-registry image-collection"),
       ...["components/platform/registry", "data/images.yaml", "Pulumi.prod.yaml"],

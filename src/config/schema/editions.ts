@@ -58,7 +58,7 @@ export interface EditionDefaults {
   readonly kubeProxyCpuMillis: number | undefined;
   /** Whether the platform on own servers requests what it was measured to use, instead of its limits. */
   readonly requestsMeasuredUse: boolean;
-  /** Whether `up` orders no certificate for a hostname that does not point to the own hosts. */
+  /** Whether `up` waits for no certificate for a hostname that does not point to the own hosts. */
   readonly checksDns: boolean;
   /** Whether own hosts close the cluster's ports to other machines. */
   readonly hasFirewall: boolean;

@@ -119,7 +119,7 @@ export const ingressSchema = mapping({
     checkDns: flag()
       .optional()
       .describe(
-        "With `hostPorts`, whether `up` orders no certificate for a hostname that this machine resolves to other addresses than the hosts'. Default: true from edition 4 on.",
+        "With `hostPorts`, whether `up` resolves each hostname on this machine. For one that leads elsewhere, it prints the record to set, and waits for no certificate. Default: true from edition 4 on.",
       ),
     chart: text("a directory or an archive of the project", "vendor/cert-manager.tgz", localName)
       .optional()

@@ -16,6 +16,8 @@ export interface RouteState extends PublicRoute {
   readonly faults: readonly string[];
   /** The creation time of an object that no controller has accepted. */
   readonly pendingSince?: number;
+  /** Whether all that is missing are certificates that wait for a DNS record. */
+  readonly awaitsDns?: boolean;
 }
 
 const tlsOf = (route: KubeObject): { secret: ObjectIdentity; hosts: string[] }[] =>
@@ -29,7 +31,7 @@ const tlsOf = (route: KubeObject): { secret: ObjectIdentity; hosts: string[] }[]
     }));
 
 /** Checks that a controller has accepted each route, and that its Secrets have valid certificates, as far as the account may read them. */
-export async function readRoutes(kubectl: Pick<Kubectl, "get">, routes: readonly PublicRoute[]): Promise<RouteState[]> {
+export async function readRoutes(kubectl: Kubectl, routes: readonly PublicRoute[]): Promise<RouteState[]> {
   const read = async (identities: readonly ObjectIdentity[]) => {
     try {
       return identities.length === 0 ? [] : await kubectl.get(identities);
@@ -42,16 +44,18 @@ export async function readRoutes(kubectl: Pick<Kubectl, "get">, routes: readonly
   if (objects === undefined) return [];
   const found = await read(objects.flatMap(tlsOf).map(({ secret }) => secret));
   const [live, secrets] = [new LiveObjects(objects), found && new LiveObjects(found)];
-  return routes.map((route) => {
+  const states = routes.map(async (route): Promise<RouteState> => {
     const { url, kind, namespace, name } = route;
     const object = live.find(route);
     const unserved = `${url} is not served: ${kind} ${namespace}/${name}`;
     if (object === undefined) return { ...route, faults: [`${unserved} does not exist; deploy the stack`] };
     const reason = kind === "Ingress" ? ingressFault(object) : httpRouteFault(object);
-    if (reason === undefined) return { ...route, faults: secrets ? secretFaults(object, secrets) : [] };
+    if (reason === undefined)
+      return { ...route, faults: [], ...(secrets && (await checkSecrets(kubectl, object, secrets))) };
     const pendingSince = Date.parse(String(object.metadata["creationTimestamp"]));
     return { ...route, faults: [`${unserved} ${reason}`], pendingSince };
   });
+  return Promise.all(states);
 }
 
 function ingressFault(ingress: KubeObject): string | undefined {
@@ -77,17 +81,31 @@ function httpRouteFault(route: KubeObject): string | undefined {
   );
 }
 
-function secretFaults(ingress: KubeObject, secrets: LiveObjects): string[] {
+async function checkSecrets(
+  kubectl: Kubectl,
+  ingress: KubeObject,
+  secrets: LiveObjects,
+): Promise<Pick<RouteState, "faults" | "awaitsDns">> {
   const issuer = annotationsOf(ingress)["cert-manager.io/cluster-issuer"];
-  return tlsOf(ingress).flatMap(({ secret, hosts }) => {
+  const checks = tlsOf(ingress).map(async ({ secret, hosts }) => {
     const pem = Buffer.from(String(valueAt(secrets.find(secret), ["data", "tls.crt"])), "base64");
     const certificate = attempt(() => new X509Certificate(pem));
     const fault = certificate ? certificateFault(certificate, hosts) : "is missing";
     if (fault === undefined) return [];
-    const fix =
+    // The module loads the schema of the stack file, which `status` otherwise does without.
+    const { text, isDns } =
       issuer === undefined
-        ? "set ingress.tls.issuer, or a valid ingress.tls.certificate with npx quorum secret set"
-        : `ClusterIssuer ${issuer} has yet to issue it; see kubectl describe certificate -n ${secret.namespace} ${secret.name}`;
-    return `the certificate of https://${hosts[0]} in Secret ${secret.namespace}/${secret.name} ${fault}; ${fix}`;
+        ? {
+            text: "set ingress.tls.issuer, or a valid ingress.tls.certificate with npx quorum secret set",
+            isDns: false,
+          }
+        : await (await import("./issuance.ts")).findObstacle(kubectl, ingress, issuer, hosts);
+    return {
+      text: `the certificate of https://${hosts[0]} in Secret ${secret.namespace}/${secret.name} ${fault}; ${text}`,
+      isDns,
+    };
   });
+  const found = (await Promise.all(checks)).flat();
+  const awaitsDns = found.length > 0 && found.every(({ isDns }) => isDns);
+  return { faults: found.map(({ text }) => text), ...(awaitsDns && { awaitsDns }) };
 }

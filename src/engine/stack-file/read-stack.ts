@@ -2,7 +2,8 @@ import { existsSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { didYouMean, list, parseYaml, refuse } from "../../plan/util/index.ts";
 import { applyOverrides, asMap, flatten, type Overrides } from "../../config/overrides.ts";
-import { withRecord } from "../../config/record-file.ts";
+import { readRecord, withRecord } from "../../config/record-file.ts";
+import type { Offer } from "../../plan/platform/index.ts";
 import { encryptedPaths, mapSecrets, secretsInPlace, type ValuePath, withEncrypted } from "../../config/encrypted.ts";
 import type { Workspace } from "../../system/files.ts";
 import type { ToolCluster } from "../../local/tool-clusters.ts";
@@ -49,6 +50,8 @@ export interface StackOptions extends Overrides {
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
   /** Whether to ignore the cluster record, as it may be wrong. @default false */
   readonly withoutRecord?: boolean | undefined;
+  /** Replaces the offer in the cluster record. @default the recorded one counts */
+  readonly liveOffer?: Offer | undefined;
   /** The stack's files, if they were read before. @default they are read now */
   readonly source?: StackSource | undefined;
 }
@@ -92,9 +95,19 @@ export function readStack(workspace: Workspace, options: StackOptions): PulumiCo
   return {
     project: project.name,
     stack: options.stack,
-    values: options.withoutRecord === true ? all : withRecord(all, clusterRecord(workspace, options)),
+    values: options.withoutRecord === true ? all : withClusterRecord(all, workspace, options),
     secretKeys,
   };
+}
+
+function withClusterRecord(
+  values: PulumiConfig["values"],
+  workspace: Workspace,
+  options: StackOptions,
+): PulumiConfig["values"] {
+  const file = clusterRecord(workspace, options);
+  const record = readRecord(file);
+  return withRecord(values, file, record && { ...record, ...(options.liveOffer && { offer: options.liveOffer }) });
 }
 
 /** A stack's sections with the values that the CLI reports for a stack with environments, which include those of its own file. */

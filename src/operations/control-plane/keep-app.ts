@@ -3,7 +3,9 @@ import { adminKubeconfig } from "../../plan/control-plane/layout/index.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { pause } from "../../system/process.ts";
 import { deployStack } from "../deploy/deploy-stack.ts";
-import { openStackCluster } from "../stack/open-cluster.ts";
+import { openStackCluster, readForGuard } from "../stack/open-cluster.ts";
+import { addressChangeLines } from "../tenants/address-change.ts";
+import { readLiveOffer } from "../tenants/guard-tenants.ts";
 import { lacksKubeconfig } from "../stack/open-engine.ts";
 import { canPrompt, confirm } from "../../system/prompt.ts";
 import { readRunningApp } from "../releases/running-app.ts";
@@ -53,12 +55,15 @@ export async function deployRunningApp(
       );
     await pause(1000);
   }
+  const offer = await readForGuard(context.stack, readLiveOffer);
   await deployStack(context, { caller: "hosts", app: { from: "running" }, ...own }).catch((error: unknown) => {
     // The messages of host steps recommend `up`.
     if (error instanceof Error && !(error instanceof Interrupted))
       error.message += "\nto finish, run this command again; up would also deploy the app of this checkout";
     throw error;
   });
+  for (const line of (await readForGuard(context.stack, (kubectl) => addressChangeLines(kubectl, offer))) ?? [])
+    context.log(line);
 }
 
 /** Why the cluster cannot be read; undefined if it can. */

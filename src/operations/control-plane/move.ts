@@ -31,7 +31,7 @@ export async function moveOnlyHost(context: OperationContext): Promise<boolean> 
       "if its disk is a copy, the original must be off, and what that has written since is lost",
     ]);
   if (!(await executeOperation(moveOperation(steps, previous), context))) return true;
-  log(`${name} is at ${address}; update the DNS records that npx quorum plan --stack ${stack.name} lists`);
+  log(`${name} is at ${address}; the DNS records of all its hostnames must follow`);
   if (endpointHost(plan.endpoint) === address)
     log(
       `delete .quorum/${stack.name}.kubeconfig in other clones, and give CI new credentials, as both have ${previous}`,

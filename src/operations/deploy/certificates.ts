@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Config } from "../../config/parse.ts";
+import { type CertManagerObject, isReady, issuanceKinds, issuanceReason } from "../../engine/diagnosis/issuance.ts";
 import { readDelivery } from "../../engine/inventory/delivered.ts";
 import { type Kubectl, KubectlError } from "../../engine/kubernetes/kubectl.ts";
 import { getItems } from "../../engine/kubernetes/read-objects.ts";
@@ -8,27 +9,6 @@ import { list } from "../../plan/util/index.ts";
 import type { Log } from "../../system/output.ts";
 import { challengeNamespaceRoles } from "../../plan/connections/index.ts";
 
-/** A Certificate, a CertificateRequest, a Challenge or a ClusterIssuer. */
-export interface CertManagerObject {
-  readonly kind: string;
-  readonly metadata: {
-    readonly name: string;
-    readonly namespace?: string;
-    readonly uid?: string;
-    readonly creationTimestamp?: string;
-  };
-  readonly spec: { readonly dnsNames?: readonly string[]; readonly dnsName?: string };
-  readonly status?: {
-    readonly reason?: string;
-    readonly conditions?: readonly { readonly type: string; readonly status: string; readonly message?: string }[];
-  };
-}
-
-const kinds = "certificates.cert-manager.io,certificaterequests.cert-manager.io,challenges.acme.cert-manager.io";
-
-const isReady = ({ status }: CertManagerObject): boolean =>
-  status?.conditions?.some((condition) => condition.type === "Ready" && condition.status === "True") === true;
-
 /** The namespaces in which a stack asks for certificates. */
 export const certifiedNamespaces = (config: Config): string[] =>
   challengeNamespaceRoles(config).map((namespaceRole) => config.namespaces[namespaceRole]);
@@ -36,8 +16,8 @@ export const certifiedNamespaces = (config: Config): string[] =>
 /** A tenant reads only its own namespaces. */
 export async function readCertManager(kubectl: Kubectl, config: Config): Promise<CertManagerObject[]> {
   if (config.ingress.offered === undefined)
-    return getItems(kubectl, [`clusterissuers.cert-manager.io,${kinds}`, "--all-namespaces"]);
-  const read = (namespace: string) => getItems<CertManagerObject>(kubectl, [kinds, "-n", namespace]);
+    return getItems(kubectl, [`clusterissuers.cert-manager.io,${issuanceKinds}`, "--all-namespaces"]);
+  const read = (namespace: string) => getItems<CertManagerObject>(kubectl, [issuanceKinds, "-n", namespace]);
   return (await Promise.all(certifiedNamespaces(config).map(read))).flat();
 }
 
@@ -71,7 +51,7 @@ async function retryRequests(kubectl: Kubectl, objects: readonly CertManagerObje
 /**
  * Waits until each hostname with quorum's issuer has its certificate.
  *
- * @param held the hostnames for which none is ordered, and so neither for the names that share it
+ * @param elsewhere the hostnames that do not lead here. Their certificates are not waited for, also not for the names that share one.
  * @throws with cert-manager's reason for each that has none
  */
 export async function waitForCertificates(
@@ -80,18 +60,18 @@ export async function waitForCertificates(
   stack: string,
   seconds: number,
   log: Log,
-  held: readonly string[] = [],
+  elsewhere: readonly string[] = [],
 ): Promise<void> {
   // After a handover, a new hostname has no Ingress until the GitOps tool applies it.
   if ((await readDelivery(kubectl, stack, config.namespaces.apps)) !== undefined) return;
   const issuer = acmeIssuer(config.ingress);
   const listed = Object.values(stackIngresses(config)).flatMap(hostnamesOf);
-  const hostnames = acmeHostnames(config).filter((name) => !held.includes(name));
+  const hostnames = acmeHostnames(config).filter((name) => !elsewhere.includes(name));
   const deadline = Date.now() + seconds * 1000;
   for (let round = 0; ; round++) {
     const objects = await readCertManager(kubectl, config);
     const certificatesOf = (name: string) => objects.filter(({ spec }) => spec.dnsNames?.includes(name));
-    const sharing = held.flatMap(certificatesOf).flatMap(({ spec }) => spec.dnsNames ?? []);
+    const sharing = elsewhere.flatMap(certificatesOf).flatMap(({ spec }) => spec.dnsNames ?? []);
     // A name that only a redirect implies fails no deployment, and delays only the one that adds it.
     const isNew = ({ metadata }: CertManagerObject) =>
       Date.now() < Math.min(deadline, Date.parse(metadata.creationTimestamp ?? "") + seconds * 1000);
@@ -100,13 +80,7 @@ export async function waitForCertificates(
     // Traefik reloads at most every two seconds, and serves its self-signed certificate until then.
     if (open.length === 0) return round === 0 ? undefined : sleep(3000);
     if (Date.now() >= deadline) {
-      const failing = objects.find(
-        (item) => item.kind === "ClusterIssuer" && item.metadata.name === issuer && !isReady(item),
-      );
-      const reasonOf = (name: string) =>
-        objects.find(({ spec }) => spec.dnsName === name)?.status?.reason ??
-        (failing ?? certificatesOf(name)[0])?.status?.conditions?.map(({ message }) => message).join("; ") ??
-        "cert-manager has not requested one";
+      const reasonOf = (name: string) => issuanceReason(objects, name, issuer);
       throw new Error(
         `the stack is deployed, but has no certificate for these hostnames after ${seconds} s. Their DNS records must lead to the ingress controller, with port 80 open; cert-manager keeps trying:\n${open.map((name) => `  ${name}: ${reasonOf(name)}`).join("\n")}`,
       );

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Config } from "../../config/parse.ts";
+import { wrongRecords } from "../../engine/diagnosis/dns-records.ts";
 import { type PublicRoute, readRoutes, type RouteState } from "../../engine/diagnosis/routes.ts";
 import { isFailedRequest, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import {
@@ -16,7 +17,7 @@ import { forwardPort } from "../../system/port-forward.ts";
 import { publicRouteOf } from "../records/public-routes.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
 import type { DeployRun } from "./deployment.ts";
-import { wrongRecords } from "./dns-records.ts";
+import { readDnsTarget } from "./dns-target.ts";
 import { probeUrl } from "./probe-url.ts";
 
 /** A controller gets this time to accept a new route. */
@@ -31,7 +32,9 @@ export async function checkUrls({ stack, options, summary, log }: DeployRun): Pr
     const states = await readAccepted(kubectl, routesOf(config), hasChanged ? acceptSeconds : 0);
     const urls = states.flatMap(({ url, faults }) => (faults.length === 0 ? url : []));
     const answers = hasChanged && usesTraefik(config.ingress) ? await probeTraefik(kubectl, config, urls) : [];
-    for (const fault of new Set([...states.flatMap(({ faults }) => faults), ...answers])) log(`warning: ${fault}`);
+    // The wait for the certificates has named their DNS records.
+    const faults = states.flatMap((state) => (state.awaitsDns === true ? [] : state.faults));
+    for (const fault of new Set([...faults, ...answers])) log(`warning: ${fault}`);
   } catch (error) {
     if (!isFailedRequest(error)) throw error;
     log(`warning: the URLs are not checked: ${(error as Error).message}`);
@@ -80,17 +83,18 @@ async function probeTraefik(kubectl: Kubectl, config: Config, all: readonly stri
       );
     // Traefik reloads at most every two seconds.
     const found = await mapLimited(urls, 12, async (url) => (await probe(url)) && sleep(3000).then(() => probe(url)));
-    faults.push(...found.flatMap((fault) => fault ?? []), ...(await recordFaults(config, urls)));
+    faults.push(...found.flatMap((fault) => fault ?? []), ...(await recordFaults(kubectl, config, urls)));
   }
   return faults;
 }
 
 /** The records of the issuer's hostnames have been checked with their certificates. */
-async function recordFaults(config: Config, urls: readonly string[]): Promise<string[]> {
+async function recordFaults(kubectl: Kubectl, config: Config, urls: readonly string[]): Promise<string[]> {
   if (config.controlPlane.mode === "kubeadm" && config.controlPlane.local) return [];
   const checked = acmeHostnames(config);
   const hostnames = urls
     .map((url) => new URL(url).hostname)
     .filter((name) => !name.startsWith("*") && !checked.includes(name));
-  return (await wrongRecords(config, hostnames)).map(({ text }) => text);
+  if (hostnames.length === 0) return [];
+  return (await wrongRecords(await readDnsTarget(kubectl, config), hostnames)).map(({ text }) => text);
 }

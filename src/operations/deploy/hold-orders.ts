@@ -2,7 +2,8 @@ import type { Config } from "../../config/parse.ts";
 import { isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { identityOf, type KubeObject } from "../../engine/runtime/objects.ts";
 import { canHoldOrders, certifiedNamespaces, hasCertificate, readCertManager } from "./certificates.ts";
-import { type WrongRecord, wrongRecords } from "./dns-records.ts";
+import { type WrongRecord, wrongRecords } from "../../engine/diagnosis/dns-records.ts";
+import { readDnsTarget } from "./dns-target.ts";
 import { acmeHold, acmeHostnames, acmeIssuer } from "../../plan/ingress/index.ts";
 
 const apiVersion = "admissionregistration.k8s.io/v1";
@@ -12,21 +13,28 @@ const certificateDefinition = {
   name: "certificates.cert-manager.io",
 };
 
+interface Issuance {
+  readonly isIssued: boolean;
+  readonly isHeld: boolean;
+}
+
 /**
- * Keeps cert-manager from ordering a certificate for a name that points elsewhere, and lets it once the record is right. An admission policy
- * does that, so the stack's own objects do not depend on DNS. A name that has its certificate keeps it, and its renewals.
+ * Keeps cert-manager from ordering a certificate for a name that leads both to the hosts and elsewhere, as with a forgotten AAAA record:
+ * cert-manager's own request for the challenge would pass, and the CA's validation fail. For any other wrong name, cert-manager waits until
+ * its request passes. An admission policy holds the orders, so the stack's own objects do not depend on DNS. A name that has its
+ * certificate keeps it, and its renewals.
+ *
+ * @returns all wrong records
  */
-export async function holdOrders(
-  kubectl: Kubectl,
-  config: Config,
-): Promise<(WrongRecord & { readonly isHeld: boolean })[]> {
+export async function holdOrders(kubectl: Kubectl, config: Config): Promise<(WrongRecord & Issuance)[]> {
   const issuer = acmeIssuer(config.ingress);
   if (issuer === undefined || !canHoldOrders(config)) return [];
   const isTenant = config.ingress.offered !== undefined;
-  const wrong = await wrongRecords(config, acmeHostnames(config));
+  const wrong = await wrongRecords(await readDnsTarget(kubectl, config), acmeHostnames(config));
   const isInstalled = wrong.length > 0 && (isTenant || (await kubectl.get([certificateDefinition])).length > 0);
   const objects = isInstalled ? await readCertManager(kubectl, config) : [];
-  const held = wrong.map(({ hostname }) => hostname).filter((hostname) => !hasCertificate(objects, hostname));
+  const records = wrong.map((record) => ({ ...record, isIssued: hasCertificate(objects, record.hostname) }));
+  let held = records.filter(({ isMixed, isIssued }) => isMixed && !isIssued).map(({ hostname }) => hostname);
   const { apps } = config.namespaces;
   try {
     const [owner] =
@@ -47,10 +55,11 @@ export async function holdOrders(
     if (held.length > 0) await kubectl.apply(policy, { dryRun: false });
     else if ((await kubectl.get(policy.map(identityOf))).length > 0) await kubectl.remove(policy.map(identityOf), 60);
   } catch (error) {
-    // A tenant's CI may only end a hold. cert-manager's own check of the challenge then keeps the order waiting.
+    // A tenant's CI may only end a hold.
     if (!isTenant || !isForbidden(error)) throw error;
+    held = [];
   }
-  return wrong.map((record) => ({ ...record, isHeld: held.includes(record.hostname) }));
+  return records.map((record) => ({ ...record, isHeld: held.includes(record.hostname) }));
 }
 
 function holdPolicy(

@@ -13,6 +13,7 @@ import { accessHints, withBalancedUrls } from "./access-hints.ts";
 import { reportingKilledPods } from "./killed-pods.ts";
 import { migrationsOf, withJobLogs } from "../stack/migration-logs.ts";
 import { waitForCertificates } from "./certificates.ts";
+import { ensureKubeconfig } from "../hosts/ensure-kubeconfig.ts";
 import { compareHosts } from "../hosts/host-check.ts";
 import { hostNeeds } from "../hosts/prepare-hosts.ts";
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
@@ -85,6 +86,8 @@ export async function selectEngine(run: Run): Promise<Run> {
   const engine = await engineOf(run);
   const log = engine.engine === "direct" ? verboseOnly(run.log) : run.log;
   for (const line of describeEngine(engine)) log(line);
+  if (lacksKubeconfig(run) && (await ensureKubeconfig(run.stack))?.isUnfinished === true)
+    run.log("the installation of Kubernetes has not finished; up continues it");
   return { ...run, engine };
 }
 
@@ -240,12 +243,16 @@ export async function verifyCertificates(run: Run): Promise<void> {
   // The records may have been corrected during the deployment.
   const records = await holdOrders(kubectl, config);
   for (const { text } of records) run.log(`warning: ${text}`);
+  const elsewhere = records.filter(({ isIssued }) => !isIssued).map(({ hostname }) => hostname);
   const held = records.filter(({ isHeld }) => isHeld).map(({ hostname }) => hostname);
+  const ordered = elsewhere.filter((hostname) => !held.includes(hostname));
+  if (ordered.length > 0) run.log(`once DNS is right, HTTPS for ${list(ordered)} follows by itself`);
   if (held.length > 0)
     run.log(
       `no certificate is ordered for ${list(held)} yet; once DNS is right, run npx quorum up --stack ${run.stack.name} again`,
     );
-  await waitForCertificates(kubectl, config, run.stack.name, Math.min(run.options.timeoutSeconds, 180), run.log, held);
+  const seconds = Math.min(run.options.timeoutSeconds, 180);
+  await waitForCertificates(kubectl, config, run.stack.name, seconds, run.log, elsewhere);
 }
 
 export function hasLocalHosts({ stack }: Run): boolean {

@@ -68,9 +68,7 @@ function changedParts(keys: readonly string[], from: Offer | undefined, to: Offe
   return changed.filter((key) => !changed.some((parent) => key.startsWith(`${parent}.`)));
 }
 
-const liveOffer = async (kubectl: Kubectl): Promise<{ readonly offer: Offer | undefined }> => ({
-  offer: await readOffer((at) => readPath(kubectl, at)),
-});
+export const readLiveOffer = (kubectl: Kubectl): Promise<Offer | undefined> => readOffer((at) => readPath(kubectl, at));
 
 /** A step of each deployment. @throws if the cluster's owner would remove what a tenant uses */
 export async function protectTenants(run: Run): Promise<void> {
@@ -80,7 +78,7 @@ export async function protectTenants(run: Run): Promise<void> {
   const planned = planOffer(config, stack.name);
   const lines = await readForGuard(stack, async (kubectl) => {
     const tenants = await readTenants(kubectl);
-    const { offer } = tenants.length === 0 ? { offer: undefined } : await liveOffer(kubectl);
+    const offer = tenants.length === 0 ? undefined : await readLiveOffer(kubectl);
     if (offer?.stack !== stack.name) return [];
     return tenants.flatMap((tenant) => {
       const lost =
@@ -100,20 +98,28 @@ export async function protectTenants(run: Run): Promise<void> {
   );
 }
 
-/** A step of each deployment. @throws if a tenant's plan relies on something that the cluster's owner does not run */
-export async function requireOffer({ stack }: Run): Promise<void> {
+/**
+ * A step of each deployment. One that restores or keeps an app goes on with what the owner runs now, if the cluster record is outdated.
+ *
+ * @throws if a tenant's plan relies on something that the cluster's owner does not run
+ */
+export async function requireOffer(run: Run, { app }: { readonly app: { readonly from: string } }): Promise<Run> {
+  const { stack, log } = run;
   const config = stack.config();
   const recorded = offerOf(config);
-  if (recorded === undefined && tenantLogin(config.controlPlane) === undefined) return;
-  const { offer } = (await readForGuard(stack, liveOffer)) ?? { offer: recorded };
+  if (recorded === undefined && tenantLogin(config.controlPlane) === undefined) return run;
+  const live = await readForGuard(stack, async (kubectl) => ({ offer: await readLiveOffer(kubectl) }));
+  const { offer } = live ?? { offer: recorded };
   const inspect = `npx quorum inspect --stack ${stack.name}`;
   if (offer === undefined)
     throw new Error(
       `the cluster is not prepared for stack ${stack.name}, so nothing was changed; run npx quorum up for ${recorded === undefined ? "the stack that owns it" : stackTitle(recorded)}, with this release and quorum:edition 4 or later, and then ${inspect}`,
     );
   const changed = recorded === undefined ? ["platform"] : changedParts(usedParts(config), recorded, offer);
-  if (changed.length > 0)
-    throw new Error(
-      `the cluster's record does not have the current ${list(changed)} of ${stackTitle(offer)}, so nothing was changed; update it: ${inspect}`,
-    );
+  if (changed.length === 0) return run;
+  const outdated = `the cluster's record does not have the current ${list(changed)} of ${stackTitle(offer)}`;
+  if (recorded === undefined || app.from === "checkout" || app.from === "images")
+    throw new Error(`${outdated}, so nothing was changed; update it: ${inspect}`);
+  log(`warning: ${outdated}, so this run uses what the cluster has; update it: ${inspect}`);
+  return { ...run, stack: stack.with({ liveOffer: offer }) };
 }

@@ -1,8 +1,11 @@
 import { writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { change } from "../../../components/platform/managed-labels.ts";
 import { differencesOf, type Metadata } from "../../plan/cluster/index.ts";
+import { planConnections } from "../../plan/connections/index.ts";
+import { hairpinConnections } from "../../plan/ingress/index.ts";
 import { loadConfig, overwriteConfig, type StackConfig } from "../load-config.ts";
 import { fileOfRecord, type ClusterRecordFile, recordText, withRecord } from "../../config/record-file.ts";
 import { runnerOf } from "../../config/runner.ts";
@@ -102,6 +105,15 @@ export function markRecorded(): pulumi.ResourceTransformation {
   };
 }
 
+/** Whether other addresses of the owner's hosts change a tenant's objects. All else reads these addresses from the cluster. */
+function changesPolicies(config: StackConfig, addresses: readonly string[] | undefined): boolean {
+  const { offered } = config.ingress;
+  if (offered === undefined) return false;
+  const { connections } = planConnections(config);
+  const moved = { ...config, ingress: { ...config.ingress, offered: { ...offered, addresses } } };
+  return !isDeepStrictEqual(hairpinConnections(config, connections), hairpinConnections(moved, connections));
+}
+
 /** Reports how the cluster differs from its record. Anything that cannot be read counts as unchanged. */
 export async function compareRecord(
   read: ReadApiPath,
@@ -115,9 +127,12 @@ export async function compareRecord(
     warn: () => undefined,
   });
   // The pods of a busy cluster come and go.
-  const differences = differencesOf(record, live).filter(
-    (each) => each.key !== "pods" || Number(each.live) >= 2 * Number(each.recorded) || each.recorded === "nothing",
-  );
+  const differences = differencesOf(record, live)
+    .filter(
+      (each) => each.key !== "pods" || Number(each.live) >= 2 * Number(each.recorded) || each.recorded === "nothing",
+    )
+    .filter(({ key }) => key !== "offer.ingress.publicAddresses")
+    .filter(({ key }) => key !== "offer.ingress.addresses" || changesPolicies(config, live.offer?.ingress?.addresses));
   for (const { key, recorded, live: now } of differences)
     void pulumi.log.info(
       asAdvice(

@@ -195,8 +195,8 @@ test("the file deploys before its DNS record exists, and a colleague works from 
   using resolve4 = vi.spyOn(Resolver.prototype, "resolve4");
   using _resolve6 = vi.spyOn(Resolver.prototype, "resolve6").mockResolvedValue([]);
   const committed = { "Pulumi.prod.yaml": readFileSync(file, "utf8") };
-  const run = (line: string, record = "203.0.113.11", own = {}) => {
-    resolve4.mockResolvedValue([record]);
+  const run = (line: string, records = ["203.0.113.11"], own = {}) => {
+    resolve4.mockResolvedValue(records);
     return runInClone(line, { ...committed, ...own }, offline);
   };
   const holds = () => cluster.objects.filter(({ metadata }) => metadata.name === "quorum-acme-hold");
@@ -213,7 +213,9 @@ test("the file deploys before its DNS record exists, and a colleague works from 
   };
 
   const secrets = ".quorum/secrets.prod.yaml";
-  const first = await run("up --timeout 5", "198.51.100.7", { [secrets]: readFileSync(join(root, secrets), "utf8") });
+  const first = await run("up --timeout 5", ["203.0.113.11", "198.51.100.7"], {
+    [secrets]: readFileSync(join(root, secrets), "utf8"),
+  });
   expect(first.code, text + first.text).toBe(0);
   expect(first.text).toContain("points to 198.51.100.7; set the DNS record: shop.example.com A 203.0.113.11");
   expect(holdsAtIngress).toBe(2);

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { readRoutes } from "../../../src/engine/diagnosis/routes.ts";
+import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import type { KubeObject, ObjectIdentity } from "../../../src/engine/runtime/objects.ts";
 import { KubectlError } from "../../../src/system/kubectl-errors.ts";
 import { ownCertificate } from "../../support/own-certificate.ts";
@@ -40,6 +41,6 @@ it.each<[RegExp, KubeObject, KubeObject[] | "forbidden"]>([
       ? Promise.reject(new KubectlError(["Error from server (Forbidden)"]))
       : Promise.resolve(secrets);
   };
-  const [state] = await readRoutes({ get }, [{ ...route, ...metadata, url: "https://shop.example.com" }]);
+  const [state] = await readRoutes({ get } as Kubectl, [{ ...route, ...metadata, url: "https://shop.example.com" }]);
   expect(state?.faults.join()).toMatch(expected);
 });

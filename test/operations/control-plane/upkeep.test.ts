@@ -88,6 +88,6 @@ test("resize moves the only host after a confirmation, and says what else has th
   expect((await run("control-plane resize")).text).toMatch(/the original must be off.*--yes/);
   expect(sent(/readdress/)).toEqual([]);
   const { code, text } = await run("control-plane resize --yes");
-  expect(text).toMatch(/update the DNS records[^]*give CI new credentials/);
+  expect(text).toMatch(/the DNS records of all its hostnames must follow[^]*give CI new credentials/);
   expect([code, sent(/readdress/).length]).toEqual([0, 2]);
 });

@@ -28,14 +28,15 @@ interface Case {
 
 test.each<[string, boolean, Case]>([
   ["one of the hosts", false, { ipv4: [own] }],
-  ["no record", true, { ipv4: "ENOTFOUND" }],
+  ["no record", false, { ipv4: "ENOTFOUND" }],
+  ["an old server", false, { ipv4: [other], ipv6: ["2001:db8::1"] }],
   ["an old server besides", true, { ipv4: [own, other] }],
   ["an AAAA record", true, { ipv4: [own], ipv6: ["2001:db8::1"] }],
   ["a silent resolver", false, { ipv4: "ETIMEOUT" }],
   ["a proxy", false, { ipv4: [other], ipv6: ["2001:db8::1"], keys: proxied }],
-  ["a proxy without a record", true, { ipv4: "ENOTFOUND", keys: proxied }],
-  ["a certificate that exists", false, { ipv4: [other], items: [issued] }],
-  ["edition 3", false, { ipv4: [other], keys: { edition: 3 } }],
+  ["a proxy without a record", false, { ipv4: "ENOTFOUND", keys: proxied }],
+  ["a certificate that exists", false, { ipv4: [own, other], items: [issued] }],
+  ["edition 3", false, { ipv4: [own, other], keys: { edition: 3 } }],
 ])("with %s, the order is held: %s", async (_, isHeld, { ipv4, ipv6 = [], keys, items = [] }) => {
   const resolve4 = vi.spyOn(dns.Resolver.prototype, "resolve4");
   if (typeof ipv4 === "string") resolve4.mockRejectedValue({ code: ipv4 });
@@ -52,14 +53,16 @@ test.each<[string, boolean, Case]>([
 });
 
 test("a tenant reads only its namespaces and has its own policy, which its CI need not be able to create", async () => {
-  vi.spyOn(dns.Resolver.prototype, "resolve4").mockResolvedValue([other]);
+  vi.spyOn(dns.Resolver.prototype, "resolve4").mockResolvedValue([own, other]);
+  const offered = ingressOffer(config, "ingress");
+  const annotations = { "quorum.dev/offer": JSON.stringify({ stack: "prod", ingress: offered }) };
   vi.spyOn(dns.Resolver.prototype, "resolve6").mockResolvedValue([]);
   const kubectl = {
     get: () => Promise.resolve([]),
-    call: vi.fn().mockResolvedValue('{"items":[]}'),
+    call: vi.fn().mockResolvedValue(JSON.stringify({ items: [], metadata: { annotations } })),
     apply: vi.fn().mockRejectedValue(new KubectlError(["Error from server (Forbidden)"])),
   };
-  const ingress = { ...config.ingress, acme: undefined, offered: ingressOffer(config, "ingress") };
+  const ingress = { ...config.ingress, acme: undefined, offered };
   const tenant = { ...config, ingress, controlPlane: { mode: "existing" } } as Config;
   const [record] = await holdOrders(kubectl as unknown as Kubectl, tenant);
   expect(record?.text).toContain(` A ${own}`);

@@ -158,7 +158,7 @@ describe("a Compose app on a server of 4 GiB, by the guide", () => {
     expect((await first.trySsh(built)).stdout).toContain("sha256:");
   });
 
-  test("the server is destroyed, and every row returns on a new one; no certificate is ordered until DNS follows", async () => {
+  test("the server is destroyed, and every row returns on a new one; the certificate comes once DNS follows", async () => {
     await type("npx quorum backup run db/data --stack prod");
     await first.remove();
     await replacement.create();
@@ -170,9 +170,8 @@ describe("a Compose app on a server of 4 GiB, by the guide", () => {
     expect(recovery).toMatch(/apiUrl.*: from the backup of/);
     expect(recovery).toContain(`shop.example.com A ${replacement.address}`);
     expect(await shop.typed("npx quorum exec web --stack prod -- printenv PAYMENT_KEY")).toBe("key-of-no-bank\n");
-    expect(acmeOrders()).toBe(orders);
     pointAt(replacement);
-    await type(up);
+    await eventually("the certificate", 240, () => visit("/"));
     expect(acmeOrders()).toBe(orders + 1);
     await order(100);
   });

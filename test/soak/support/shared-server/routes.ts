@@ -54,9 +54,8 @@ export function routeTests({ server, shop, blog }: { server: RentedServer; shop:
     await blog.commit();
     writeCertificate();
     const output = await blog.shown(`${setCertificate}\n${up}`);
-    expect(output).toContain("no certificate is ordered for lost.example.com yet");
-    expect(output.match(/(?<=warning: .*https:\/\/)\S+/g)).toEqual(["lost.example.com"]);
-    expect(await shop.kubectl("get orders -n blog-prod -o name")).not.toContain("lost");
+    expect(output).toContain("HTTPS for lost.example.com follows by itself");
+    expect(output).not.toMatch(/warning: .*https:/);
     expect(await blog.shown("npx quorum status --stack prod")).toContain("certificate of https://lost.example.com");
     for (const name of ["blog.example.com", "edge.example.com"])
       expect(await blog.curl(`-o /dev/null -w '%{redirect_url}' https://www.${name}/a`)).toBe(`https://${name}/a`);

@@ -1,22 +1,27 @@
 import dns from "node:dns/promises";
-import type { Config } from "../../config/parse.ts";
-import { defaultsOf } from "../../config/schema/editions.ts";
-import { hostPortAddresses, hostServiceAddresses } from "../../plan/ingress/index.ts";
+import type { OfferedIngress } from "../../plan/ingress/index.ts";
 import { list } from "../../plan/util/index.ts";
+
+/** Where the hostnames of a stack must lead. */
+export interface DnsTarget extends Pick<OfferedIngress, "publicAddresses" | "addresses" | "behindProxy" | "checkDns"> {
+  /** Whether another stack runs the ingress controller. */
+  readonly isOfOwner: boolean;
+}
 
 /** A hostname that does not lead to the stack's hosts. */
 export interface WrongRecord {
   readonly hostname: string;
   /** What it has instead, and the fix. */
   readonly text: string;
+  /** Whether it has an address of the hosts besides the wrong ones. */
+  readonly isMixed: boolean;
 }
 
 /** The hostnames whose requests would not arrive at the hosts. Without an answer of DNS, a name counts as right. */
-export async function wrongRecords(config: Config, hostnames: readonly string[]): Promise<WrongRecord[]> {
-  const { acme, offered, trustedProxies = [] } = config.ingress;
-  const wanted = offered?.publicAddresses ?? hostPortAddresses(config);
-  if (wanted === undefined || !((acme ?? offered)?.checkDns ?? defaultsOf(config.edition).checksDns)) return [];
-  const own = [...wanted, ...(offered?.addresses ?? hostServiceAddresses(config) ?? [])];
+export async function wrongRecords(target: DnsTarget, hostnames: readonly string[]): Promise<WrongRecord[]> {
+  const { publicAddresses: wanted, addresses = [], behindProxy = false, checkDns = true, isOfOwner } = target;
+  if (wanted === undefined || !checkDns) return [];
+  const own = [...wanted, ...addresses];
   // Unlike a lookup, it ignores /etc/hosts, which Let's Encrypt does not have.
   const resolver = new dns.Resolver({ timeout: 2000, tries: 2 });
   const check = async (hostname: string): Promise<WrongRecord[]> => {
@@ -25,13 +30,15 @@ export async function wrongRecords(config: Config, hostnames: readonly string[])
     );
     const record = `the DNS record: ${hostname} A ${wanted.join(", ")}`;
     if (ipv4 === undefined) return [];
-    if (ipv4.length + ipv6.length === 0) return [{ hostname, text: `${hostname} has no address; create ${record}` }];
+    const isMixed = ipv4.some((address) => own.includes(address));
+    if (ipv4.length + ipv6.length === 0)
+      return [{ hostname, text: `${hostname} has no address; create ${record}`, isMixed }];
     // Let's Encrypt prefers IPv6, at which the hosts serve nothing.
     const others = [...ipv4.filter((address) => !own.includes(address)), ...ipv6];
     // A proxy may listen at other addresses than those that it connects from.
-    if (others.length === 0 || trustedProxies.length > 0 || offered?.behindProxy === true) return [];
-    const fix = `${ipv6.length > 0 ? "delete its AAAA record, and " : ""}set ${record}; for a proxy such as Cloudflare, set ${offered ? "the owner's " : ""}quorum:ingress.trustedProxies instead`;
-    return [{ hostname, text: `${hostname} points to ${list(others)}; ${fix}` }];
+    if (others.length === 0 || behindProxy) return [];
+    const fix = `${ipv6.length > 0 ? "delete its AAAA record, and " : ""}set ${record}; for a proxy such as Cloudflare, set ${isOfOwner ? "the owner's " : ""}quorum:ingress.trustedProxies instead`;
+    return [{ hostname, text: `${hostname} points to ${list(others)}; ${fix}`, isMixed }];
   };
   return (await Promise.all(hostnames.map(check))).flat();
 }
