@@ -1,9 +1,10 @@
+import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { existingHosts, stopHost } from "../../src/local/hosts.ts";
 import { stopAtFirstFailure } from "./support/story.ts";
 import { readStart, succeed } from "./support/quorum.ts";
 import { failedVisits } from "./support/rented/from-router.ts";
-import { Internet } from "./support/rented/internet.ts";
+import { file, Internet } from "./support/rented/internet.ts";
 import { fromGuide, SmallShop, smallServer } from "./support/rented/small-shop.ts";
 import { fromSharing, stagingSecrets } from "./support/rented/sharing-guide.ts";
 
@@ -15,6 +16,8 @@ const visit = (path = "/") => shop.curl(`--fail-early 'https://shop.example.com$
 const expectRelease = (text: string) => expect.poll(() => visit("/?[1-5]"), { timeout: 20_000 }).toBe(text.repeat(5));
 const expectOrders = (count: number) =>
   expect.poll(() => visit("/orders"), { timeout: 120_000, interval: 1000 }).toBe(`${count} ordered, ${count} shipped`);
+/** The cluster's DNS caches the absence of a record for half a minute, and cert-manager asks every ten seconds. */
+const certificateWait = { timeout: 180_000, interval: 2000 };
 
 // Stack dev is only kept if it ran before the tests, and two cores cannot run both.
 const stopped = readStart().wasRunning ? existingHosts() : [];
@@ -43,16 +46,17 @@ afterAll(async () => {
   if (stopped.length > 0) await succeed(["start"]);
 });
 
-test("init and up take a Compose app to HTTPS on a new server", async () => {
+test("init and up take a Compose app to a new server, and HTTPS follows its DNS record", async () => {
   expect(await shop.shown(`${fromGuide("quorum init")} --env-file .env`)).toContain(
     `shop.example.com A ${server.address}`,
   );
   await shop.adaptStack();
-  internet.setRecords({ "shop.example.com": [server.address] });
   const output = await shop.shown(up);
   expect(output).toContain("https://shop.example.com");
   expect(output).not.toMatch(/^skipped/m);
-  expect(await visit()).toBe("first");
+  expect(await shop.shown("npx quorum status --stack prod")).toContain(`shop.example.com A ${server.address}`);
+  internet.setRecords({ "shop.example.com": [server.address] });
+  await expect.poll(visit, certificateWait).toBe("first");
   await expectOrders(0);
   await visit("/order?[1-50]");
   await expectOrders(50);
@@ -82,13 +86,14 @@ test("no request fails during a change and its rollback", async () => {
 });
 
 test("staging shares the server, with its own database, and production fails no request", async () => {
-  internet.setRecords({ "shop.example.com": [server.address], "staging.example.com": [server.address] });
   shop.write({ "../staging.env": stagingSecrets });
   await shop.shown(fromSharing("new staging"));
   expect(await failedVisits([server], () => shop.shown(fromSharing("staging.env")))).toEqual([]);
+  internet.setRecords({ "shop.example.com": [server.address], "staging.example.com": [server.address] });
   await expect
-    .poll(() => shop.curl("https://staging.example.com/orders"), { timeout: 60_000 })
+    .poll(() => shop.curl("https://staging.example.com/orders"), certificateWait)
     .toBe("0 ordered, 0 shipped");
+  expect(readFileSync(file("internet.log"), "utf8").match(/set (IN)?VALID/g)).toEqual(["set VALID", "set VALID"]);
   expect(await shop.shown("! npx quorum down --stack prod")).toContain("stack staging of shop-");
   await shop.shown("npx quorum down --stack staging --yes");
 });
