@@ -1,17 +1,9 @@
-import { lastLinesAnnotation } from "../../engine/diagnosis/job-failure.ts";
-import {
-  annotationsOf,
-  type LivePodSpec,
-  specOf,
-  templateOf,
-  trueCondition,
-} from "../../engine/kubernetes/live-fields.ts";
+import { type LivePodSpec, specOf, templateOf, trueCondition } from "../../engine/kubernetes/live-fields.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
 import { repeatJob } from "../../engine/planner/failed-jobs.ts";
-import { withoutGeneratedFields } from "../../engine/planner/one-off.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { namespaceRoleOf } from "../../plan/calls/index.ts";
-import { didYouMean, withoutKeys } from "../../plan/util/index.ts";
+import { didYouMean } from "../../plan/util/index.ts";
 import { followRun } from "./follow-run.ts";
 import { isActive, type JobRun, runsOf, titleOf } from "./live-runs.ts";
 import { startRun } from "./start-run.ts";

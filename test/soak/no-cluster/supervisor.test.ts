@@ -40,10 +40,11 @@ async function liveStack() {
     // A kubectl that was built for the local cluster would be preferred to the fake one.
     XDG_CACHE_HOME: temporaryDirectory(),
   };
-  const run = async (line: string, V: string, jobs: object = {}) => {
+  const run = async (line: string, V: string, jobs: object = {}, security: object = {}) => {
     const stack = {
       ...{ edition: 4, platform: "shared", controlPlane: { mode: "existing", context: "team" } },
       ...{ monitoring: { prometheus: { enabled: false } }, services: { web: { ...pod, port: 80, env: { V } } }, jobs },
+      security,
     };
     const { text } = await runInClone(`${line} --stack live`, { "Pulumi.live.yaml": stack }, env, pulumi);
     await expect.poll(() => cluster.objects.map(({ kind }) => kind), { timeout: 120_000 }).not.toContain("Lease");
@@ -67,6 +68,18 @@ test("the new run of a job has its new command, also with a CLI that reuses igno
   const moved = { ...pod, command: ["second-seed"], placement: { nodeSelector: { disk: "ssd" } } };
   expect(await run(up, "second", { seed: moved })).toContain("release 3 is deployed");
   expect(jobs()).toBe(before);
+});
+
+test("pulumi up repeats a failed Job of the platform, without the deadline of an earlier release", async () => {
+  const { cluster, run } = await liveStack();
+  const deploy = () => run(up, "first", {}, { generatedSecrets: { db: {} } });
+  const jobs = () => cluster.objects.filter(({ kind }) => kind === "Job");
+  await deploy();
+  const status = { conditions: [{ type: "Failed", status: "True", reason: "DeadlineExceeded" }] };
+  cluster.put(...jobs().map((job) => ({ ...job, spec: { ...job.spec, activeDeadlineSeconds: 240 }, status })));
+  expect(await deploy()).toMatch(/has failed, and runs again[^]*is deployed/);
+  expect(jobs()).toMatchObject([{ status: { conditions: [{ type: "Complete" }] } }]);
+  expect(JSON.stringify(jobs())).not.toContain("activeDeadlineSeconds");
 });
 
 test("under Pulumi's engine, a failed resource is rolled back and retried, and Ctrl-C leaves an unfinished release", async () => {
