@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import {
   blackboxExporter,
   databaseExporter,
+  publicModule,
   type SiteModule,
   type WatchedDatabase,
 } from "../../src/plan/catalog/index.ts";
@@ -53,19 +54,32 @@ const request = {
   follow_redirects: false,
   preferred_ip_protocol: "ip4",
 };
-const modules: Readonly<Record<SiteModule, object>> = {
+const failingOn = (header: string, regexp: string): object => ({
+  prober: "http",
+  http: { ...request, fail_if_header_matches: [{ header, regexp, allow_missing: true }] },
+});
+const modules: Readonly<Record<SiteModule | "cookie", object>> = {
+  cookie: failingOn("Set-Cookie", "."),
   direct: { prober: "http", http: request },
   forwarded: { prober: "http", http: { ...request, headers: { "X-Forwarded-Proto": "https" } } },
 };
 
+interface BlackboxExporterArgs extends ExporterArgs {
+  /** By service, the pattern of the header Location with which its public URL redirects to itself. @default none */
+  readonly selfLocations?: Strings | undefined;
+}
+
 /** Prometheus' blackbox exporter, which requests the URL that each scrape names. */
 export class BlackboxExporter extends pulumi.ComponentResource {
-  constructor(name: string, args: ExporterArgs, opts?: pulumi.ComponentResourceOptions) {
+  constructor(name: string, args: BlackboxExporterArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:monitoring:BlackboxExporter", name, {}, opts);
     const { pods, port } = blackboxExporter;
     const parent = { parent: this };
     const metadata = partMetadata(pods, args.namespace);
-    const config = JSON.stringify({ modules });
+    const ofSites = Object.entries(args.selfLocations ?? {}).map(
+      ([service, pattern]) => [publicModule(service), failingOn("Location", pattern)] as const,
+    );
+    const config = JSON.stringify({ modules: { ...modules, ...Object.fromEntries(ofSites) } });
     partDeployment(
       name,
       {

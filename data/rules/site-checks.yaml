@@ -1,4 +1,5 @@
 # The blackbox exporter requests each HTTP service with visitors: `check` is service for its Service, and public for its public URL.
+# The check cookie only tells whether the public URL sets one.
 groups:
   - name: quorum-sites
     rules:
@@ -8,10 +9,20 @@ groups:
           max by (namespace, service, check, url) (last_over_time(probe_http_status_code{job="quorum-sites"}[2m]))
             unless on (namespace, service)
           service:pods_wanted:sum == 0
+      # A public URL that redirects to itself, and sets no cookie with which a browser could get further.
+      - record: site:loop:bool
+        expr: |
+          (site:status:max{check="public"} > 300 < 309 != 304) * 0 + 1
+            and
+          max by (namespace, service, check, url) (last_over_time(probe_failed_due_to_regex{job="quorum-sites", check="public"}[2m])) == 1
+            unless on (namespace, service)
+          last_over_time(probe_failed_due_to_regex{job="quorum-sites", check="cookie"}[2m]) == 1
       # At the public URL the status must be the Service's, which tells the app's 404 from the controller's; or 401, from a login in
       # front of the app.
       - record: site:up:bool
         expr: |
+          0 * site:loop:bool
+            or
           (
             site:status:max{check="service"} > 0 < 500
               or
@@ -25,6 +36,8 @@ groups:
       # Checks whose failure means an outage. A port may not speak HTTP, and some networks do not let pods reach their own public address.
       - record: site:proven:bool
         expr: |
+          site:loop:bool
+            or
           max_over_time(site:status:max{check="service"}[3d]) > bool 0
             or
           max_over_time(site:up:bool{check="public"}[3d])
@@ -49,7 +62,8 @@ groups:
             {{ if eq $labels.check "public" }}at its public URL{{ else }}from the app{{ end }}
           description: >-
             Requests for {{ $labels.url }} have failed for three minutes.
-            {{ if eq $labels.check "public" }}The Service {{ $labels.namespace }}/{{ $labels.service }} responds, so the cause is in
+            {{ if and (gt $value 300.0) (lt $value 309.0) }}The URL redirects to itself, or where the Service does not. The app must serve
+            plain HTTP, and trust the header X-Forwarded-Proto.{{ else if eq $labels.check "public" }}The Service {{ $labels.namespace }}/{{ $labels.service }} responds, so the cause is in
             front of it: DNS, the certificate, the load balancer or the ingress.{{ else }}They go directly to the Service
             {{ $labels.namespace }}/{{ $labels.service }}, so the cause is in the app or in what it calls.{{ end }}
           runbook_url: docs/runbooks/site-down.md

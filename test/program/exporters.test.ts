@@ -197,7 +197,12 @@ describe("a stack", () => {
         .filter(({ kind }) => kind === "PodMonitor")
         .map(({ metadata }) => metadata.name)
         .sort(),
-    ).toEqual(["blackbox-exporter-web-public", "blackbox-exporter-web-service", "quorum-exporter-db"]);
+    ).toEqual([
+      "blackbox-exporter-web-cookie",
+      "blackbox-exporter-web-public",
+      "blackbox-exporter-web-service",
+      "quorum-exporter-db",
+    ]);
     expect(JSON.stringify(objects.find(({ kind }) => kind === "PrometheusRule"))).toMatch(
       /DatabaseAlmostFull.*SiteDown/,
     );

@@ -54,7 +54,7 @@ export async function siteLines(
   { namespace, service, requests = [] }: Pick<WatchedSite, "namespace" | "service"> & Pick<OutlinedMember, "requests">,
   query: Query,
 ): Promise<string[]> {
-  const names = ["site:status:max", "site:up:bool", "site:proven:bool"];
+  const names = ["site:status:max", "site:up:bool", "site:proven:bool", "site:loop:bool"];
   const values = await query(
     requests.flatMap(({ check, url }) =>
       names.map(
@@ -65,11 +65,12 @@ export async function siteLines(
   );
   if (values.length === 0) return [];
   const checks = requests.map(({ check, url }, index) => {
-    const [status, up, proven] = values.slice(index * names.length);
+    const [status, up, proven, loop] = values.slice(index * names.length);
     const title = `${check === "public" ? "public URL" : "Service"} ${url}`;
     if (status === undefined) return `${title}: not requested yet`;
     const answer = status === 0 ? "no response" : `status ${status}`;
     if (up === 1) return `${title}: ${answer}`;
+    if (loop === 1) return `${title}: FAILS, as it redirects to itself with ${answer}`;
     if (proven === 1) return `${title}: FAILS with ${answer}`;
     const never = check === "public" ? "succeeded from inside the cluster" : "answered HTTP";
     return `${title}: ${answer}; it has not ${never} in three days, so it does not page`;

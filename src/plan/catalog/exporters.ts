@@ -30,7 +30,12 @@ export interface SiteRequest {
   readonly module: SiteModule;
   /** The header Host. @default that of the URL */
   readonly hostname?: string | undefined;
+  /** Pattern of the header Location with which a public URL redirects to itself. @default redirects are not checked */
+  readonly selfLocation?: string | undefined;
 }
+
+/** The module that fails a service's public URL for its `selfLocation`. */
+export const publicModule = (service: string): string => `public-${service}`;
 
 interface Watched {
   readonly service: string;

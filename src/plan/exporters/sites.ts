@@ -1,7 +1,7 @@
 import type { SiteRequest } from "../catalog/index.ts";
 import type { Exposure } from "../features/index.ts";
 import { type PortProtocols, protocolAt } from "../images/index.ts";
-import { requestedHostname } from "../ingress/index.ts";
+import { requestedHostname, usesTraefik, wwwCounterpart, wwwRedirect } from "../ingress/index.ts";
 import { planProbes, portsOf, type servicePortOf, visitorPort } from "../services/index.ts";
 import { fallbackHost, ingressUrl, urlOf, type UrlSettings } from "../urls/index.ts";
 
@@ -16,11 +16,14 @@ export type SiteService = Parameters<typeof planProbes<string>>[0] &
           readonly path: string;
           readonly rewritePath?: string | undefined;
           readonly tls?: object | undefined;
+          readonly annotations?: Readonly<Record<string, string>> | undefined;
         }
       | undefined;
   };
 
-export type SiteSettings = Pick<UrlSettings, "ingress" | "controlPlane">;
+export type SiteSettings = Pick<UrlSettings, "ingress" | "controlPlane"> & {
+  readonly ingress: { readonly annotations?: "nginx" | undefined };
+};
 
 /**
  * The requests for a service that visitors reach with HTTP; none for other services.
@@ -47,8 +50,40 @@ export function siteRequests(service: SiteService, address: string, settings: Si
       module: ingress?.tls === undefined ? "direct" : "forwarded",
       hostname: ingress === undefined ? origin?.host : requestedHostname(ingress),
     },
-    ...(origin === undefined ? [] : [{ check: "public", url: origin.origin + path, module: "direct" } as const]),
+    ...(origin === undefined
+      ? []
+      : [
+          {
+            check: "public",
+            url: origin.origin + path,
+            module: "direct",
+            selfLocation: selfLocation(new URL(origin.origin + path), service, settings),
+          } as const,
+        ]),
   ];
+}
+
+const literal = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+
+/**
+ * A pattern, for Go, of every Location that leads straight back to a URL: its own spellings, and those that the ingress redirects to it.
+ * The exporter cannot follow redirects instead, as it would follow them to any site.
+ */
+function selfLocation(url: URL, { ingress }: SiteService, settings: SiteSettings): string {
+  const { annotations = {} } = ingress ?? {};
+  const hasRedirects = usesTraefik(settings.ingress) || settings.ingress.annotations === "nginx";
+  const upgrades = hasRedirects && annotations["nginx.ingress.kubernetes.io/ssl-redirect"] !== "false";
+  const plain = ingress && upgrades ? [new URL(ingressUrl({ hostname: url.hostname }, settings.ingress))] : [];
+  const aliases = hasRedirects && annotations[wwwRedirect] === "true" ? wwwCounterpart(url.hostname) : [];
+  const hosts = [url.hostname, ...aliases].map(literal).join("|");
+  const origins = [url, ...plain].map(({ protocol, port }) => {
+    const ports = port === "" ? `(:${protocol === "https:" ? 443 : 80})?` : `:${port}`;
+    return `(${protocol})${protocol === url.protocol ? "?" : ""}//(${hosts})${ports}`;
+  });
+  const { pathname, search } = url;
+  const [path, name] = [literal(pathname), literal(pathname.slice(pathname.lastIndexOf("/") + 1))];
+  const absolute = `(?i:${[...new Set(origins)].join("|")})${path}${pathname === "/" ? "?" : ""}`;
+  return `^(${absolute}|${path}|(\\./)?${name}${name === "" ? "|\\." : ""})${search === "" ? "\\??" : literal(search)}(#.*)?$`;
 }
 
 /** Undefined if only the load balancer knows the address, or if pods would reach another server than visitors do. */

@@ -30,4 +30,4 @@ export {
 } from "./stack-ingresses.ts";
 export { splitPem } from "./own-certificates.ts";
 export { overlapOf, type RouteClaim, routeClaims } from "./route-claims.ts";
-export { redirectedHostnames } from "./www-redirects.ts";
+export { redirectedHostnames, wwwCounterpart, wwwRedirect } from "./www-redirects.ts";

@@ -20,6 +20,11 @@ export function createServiceExporters(
       {
         namespace: platform.nameOf("monitoring"),
         image: images.thirdParty(blackboxExporter.image),
+        selfLocations: Object.fromEntries(
+          sites.flatMap(({ service, requests }) =>
+            requests.flatMap(({ selfLocation }) => (selfLocation === undefined ? [] : [[service, selfLocation]])),
+          ),
+        ),
         priorityClassName: partPriorityClass(priorityPlatform(config)),
       },
       { provider },

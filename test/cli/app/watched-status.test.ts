@@ -25,10 +25,13 @@ it("says which check of a site fails, and which cannot page", async () => {
     { check: "public", url: "https://example.com/" },
   ];
   const site = { namespace: "apps", service: "web", requests } as unknown as WatchedSite;
-  expect(await siteLines(site, answers(500, 0, 1, 0, 0, 0))).toEqual([
+  expect(await siteLines(site, answers(500, 0, 1, undefined, 0, 0, 0))).toEqual([
     "Service http://web.apps.svc:80/: FAILS with status 500",
     "public URL https://example.com/: no response; it has not succeeded from inside the cluster in three days, so it does not page",
   ]);
+  expect((await siteLines(site, answers(308, 1, 1, undefined, 308, 0, 1, 1)))[1]).toBe(
+    "public URL https://example.com/: FAILS, as it redirects to itself with status 308",
+  );
 });
 
 const db = { namespace: "apps", name: "db" };

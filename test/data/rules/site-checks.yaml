@@ -104,3 +104,26 @@ tests:
         values: 1 0x5
     promql_expr_test:
       - { expr: "site:up:bool", eval_time: 2m, exp_samples: [] }
+  - name: a public URL that has always redirected to itself, and one that sets a cookie with that
+    interval: 1m
+    input_series:
+      - series: probe_http_status_code{job="quorum-sites", namespace="apps", service="web", check="public", url="https://web.example.com/"}
+        values: 308x5
+      - series: probe_failed_due_to_regex{job="quorum-sites", namespace="apps", service="web", check="public", url="https://web.example.com/"}
+        values: 1x5
+      - series: probe_http_status_code{job="quorum-sites", namespace="apps", service="shop", check="public", url="https://shop.example.com/"}
+        values: 302x5
+      - series: probe_failed_due_to_regex{job="quorum-sites", namespace="apps", service="shop", check="public", url="https://shop.example.com/"}
+        values: 1x5
+      - series: probe_failed_due_to_regex{job="quorum-sites", namespace="apps", service="shop", check="cookie", url="https://shop.example.com/"}
+        values: 1x5
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: SiteDown
+        exp_alerts:
+          - exp_labels:
+              { severity: critical, namespace: apps, service: web, check: public, url: "https://web.example.com/" }
+            exp_annotations:
+              summary: Visitors of web get status 308 at its public URL
+              description: Requests for https://web.example.com/ have failed for three minutes. The URL redirects to itself, or where the Service does not. The app must serve plain HTTP, and trust the header X-Forwarded-Proto.
+              runbook_url: docs/runbooks/site-down.md

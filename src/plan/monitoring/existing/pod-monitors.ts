@@ -14,7 +14,7 @@ import {
   ports,
 } from "../../catalog/index.ts";
 import { portsOf } from "../../services/index.ts";
-import { requestLabels, scrapedPods, type ScrapedService } from "../scrape/index.ts";
+import { siteSeries, siteTargets, scrapedPods, type ScrapedService } from "../scrape/index.ts";
 
 /** The spec of a PodMonitor, with its name and namespace. */
 export interface PodMonitorPlan<Namespace> {
@@ -64,14 +64,14 @@ export function exporterMonitors<Namespace>(
     port,
     job,
   } = blackboxExporter;
+  const kept = { action: "keep", sourceLabels: ["check", "__name__"], regex: siteSeries };
+  const probe = { path: "/probe", interval, metricRelabelings: [kept] };
   return [
-    ...sites.flatMap((site) =>
-      site.requests.map((request) => ({
-        name: `${app}-${site.service}-${request.check}`,
-        namespace: namespaceOf(place),
-        spec: podMonitorSpec({ app }, port, { path: "/probe", interval }, { job, ...requestLabels(site, request) }),
-      })),
-    ),
+    ...sites.flatMap(siteTargets).map((labels) => ({
+      name: `${app}-${labels["service"]}-${labels["check"]}`,
+      namespace: namespaceOf(place),
+      spec: podMonitorSpec({ app }, port, probe, { job, ...labels }),
+    })),
     ...databases.map(({ pods, service, metrics }) => {
       const metricRelabelings = [{ action: "keep", sourceLabels: ["__name__"], regex: metrics }];
       const labels = { job: databaseExporter.job, service };

@@ -1,5 +1,5 @@
 export { credentialFiles, credentialsDirectory } from "./scrape-credentials.ts";
-export { requestLabels } from "./exporter-jobs.ts";
+export { siteSeries, siteTargets } from "./exporter-jobs.ts";
 export { expectedTargets } from "./expected-targets.ts";
 export {
   type CountedList,
