@@ -12,8 +12,9 @@ import type { FailedRun } from "./plan-restore.ts";
 import { readScope, type RolloutScope, wasDown } from "./rollout-scope.ts";
 import { followsRelease, readGoodStates, rollsBack } from "../kubernetes/last-good.ts";
 import { AnswerWatch } from "./answers.ts";
+import { PageCheck, servesSite } from "./page-check.ts";
 import { LiveObjects } from "../kubernetes/kubectl.ts";
-import { templateOf } from "../kubernetes/live-fields.ts";
+import { servingKinds, templateOf } from "../kubernetes/live-fields.ts";
 import { readinessOf } from "../kubernetes/readiness.ts";
 import { NoResponseError } from "../../system/kubectl-errors.ts";
 import { undoRun, type UndoSettings } from "./undo-run.ts";
@@ -51,9 +52,11 @@ export class RolloutGuard implements RolloutRecord {
   readonly #changed = new Set<string>();
   /** The failures of workloads that were down before a run that restores an app. They end it only once all of it is written. */
   readonly #deferred: NotReadyError[] = [];
+  readonly #pages: PageCheck | undefined;
+  #readyAt = 0;
 
-  private constructor(plan: FailedRun["plan"], scope: RolloutScope, settings: UndoSettings) {
-    [this.#plan, this.#scope, this.#settings] = [plan, scope, settings];
+  private constructor(plan: FailedRun["plan"], scope: RolloutScope, settings: UndoSettings, pages?: PageCheck) {
+    [this.#plan, this.#scope, this.#settings, this.#pages] = [plan, scope, settings, pages];
     const inherited = [...scope.inherited].flatMap(([key, status]) =>
       status === undefined ? [] : [[key, status] as const],
     );
@@ -71,17 +74,24 @@ export class RolloutGuard implements RolloutRecord {
     const isSuspect = (object: KubeObject) =>
       history?.served !== undefined && followsRelease(object) && scope.inherited.has(keyOfObject(object));
     const good = changes.flatMap(({ live, object }) => (live && rollsBack(object) && !isSuspect(object) ? live : []));
+    const unfinished = changes.flatMap(({ object }) => (scope.inherited.has(keyOfObject(object)) ? object : []));
+    const hasRelease =
+      changes.length > 0 && (history === undefined || (history.served ?? history.unproven) !== undefined);
     // Work on hosts does not answer for the pages of an unfinished release.
-    const [before, answers] = await Promise.all([
+    const [before, answers, pages] = await Promise.all([
       readGoodStates(kubectl, isIdle ? [] : good),
       AnswerWatch.start(
         settings,
         changes,
         history !== undefined && isWorkOnHosts(history) ? new Map() : scope.inherited,
       ),
+      // The way back to a release is never undone for its pages.
+      (isIdle && hasRelease) || history?.restores === true
+        ? undefined
+        : PageCheck.start(settings, (site) => hasRelease && !unfinished.some((object) => servesSite(object, site))),
     ]);
     const others = changes.map(({ object }) => identityOf(object));
-    return new RolloutGuard(plan, scope, { others, ...settings, before, answers, restores: history?.restores });
+    return new RolloutGuard(plan, scope, { others, ...settings, before, answers, restores: history?.restores }, pages);
   }
 
   #noteChange(key: string): void {
@@ -135,14 +145,32 @@ export class RolloutGuard implements RolloutRecord {
       this.#deferred.push(error);
       await this.wait(awaited, more);
     }
+    this.#readyAt = performance.now();
+    // A run that has created its cluster has no plan, and ends with this wait.
+    if (this.#plan.changes.length === 0) await this.#checkPages();
+  }
+
+  /** @throws NotReadyError, after the rollback, if the run has made a page redirect in a loop */
+  async #checkPages(): Promise<void> {
+    const sites = (await this.#pages?.failures(this.#readyAt)) ?? [];
+    if (sites.length === 0) return;
+    const suspects = this.#plan.changes.filter(
+      ({ desired: { key }, object }) =>
+        servingKinds.has(object.kind) && key in this.unproven && sites.some((site) => servesSite(object, site)),
+    );
+    const failed =
+      suspects.length === 0 ? [] : await this.#settings.kubectl.get(suspects.map(({ object }) => identityOf(object)));
+    const failures = sites.map(({ failure }) => failure);
+    throw new NotReadyError([...failures, ...(await this.rollBack(failed))].join("\n"), failed);
   }
 
   /**
    * Ends a run that has written and awaited all its objects, and warns of the workloads that were already down.
    *
-   * @throws NotReadyError if it has changed such a workload, which has not recovered
+   * @throws NotReadyError if it has changed such a workload, which has not recovered, or has made a page redirect in a loop
    */
   async finish(): Promise<void> {
+    await this.#checkPages();
     const { isTargeted = false, history } = this.#settings;
     const { changes } = this.#plan;
     const bystanders = changes.flatMap(({ desired: { key }, live }) =>
@@ -170,7 +198,11 @@ export class RolloutGuard implements RolloutRecord {
     const others = this.#plan.changes.filter(
       ({ desired: { key } }) => this.#changed.has(key) && !this.#scope.down.has(key),
     );
-    if (already.length < failed.length || others.length === 0 || this.#settings.history?.restores !== false)
+    if (
+      already.length < Math.max(1, failed.length) ||
+      others.length === 0 ||
+      this.#settings.history?.restores !== false
+    )
       return lines;
     const targets = others.map(({ object }) => `--target ${object.kind}/${object.metadata.name}`).join(" ");
     return [...lines, `${wereDown(already)}; to deploy only the others, add to npx quorum up: ${targets}`];

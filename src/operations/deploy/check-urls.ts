@@ -1,19 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Config } from "../../config/parse.ts";
 import { wrongRecords } from "../../engine/diagnosis/dns-records.ts";
+import { describeLoop, type TraefikAddress, TraefikClient } from "../../engine/diagnosis/redirect-loops.ts";
 import { type PublicRoute, readRoutes, type RouteState } from "../../engine/diagnosis/routes.ts";
+import { traefikAddress } from "../../engine/diagnosis/visitor-requests.ts";
 import { isFailedRequest, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
-import {
-  partsBehindSignIn,
-  partsWithIngress,
-  platformParts,
-  serviceOf,
-  signInProxy,
-} from "../../plan/catalog/index.ts";
-import { acmeHostnames, usesTraefik } from "../../plan/ingress/index.ts";
+import { partsBehindSignIn, partsWithIngress, serviceOf, signInProxy } from "../../plan/catalog/index.ts";
+import { acmeHostnames } from "../../plan/ingress/index.ts";
 import { ingressUrl } from "../../plan/urls/index.ts";
 import { mapLimited } from "../../system/concurrency.ts";
-import { forwardPort } from "../../system/port-forward.ts";
 import { publicRouteOf } from "../records/public-routes.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
 import type { DeployRun } from "./deployment.ts";
@@ -23,15 +18,15 @@ import { probeUrl } from "./probe-url.ts";
 /** A controller gets this time to accept a new route. */
 const acceptSeconds = 15;
 
-/** Warns of each URL with a hostname that is not served, or not with a valid certificate. */
+/** Warns of each URL with a hostname that is not served, has no valid certificate, or redirects in a loop. */
 export async function checkUrls({ stack, options, summary, log }: DeployRun): Promise<void> {
   if (options.targets !== undefined || routesOf(stack.config()).length === 0) return;
   const { config, kubectl } = await openStackCluster(stack);
   const hasChanged = summary === undefined || summary.created + summary.changed + summary.deleted > 0;
   try {
     const states = await readAccepted(kubectl, routesOf(config), hasChanged ? acceptSeconds : 0);
-    const urls = states.flatMap(({ url, faults }) => (faults.length === 0 ? url : []));
-    const answers = hasChanged && usesTraefik(config.ingress) ? await probeTraefik(kubectl, config, urls) : [];
+    const traefik = traefikAddress(config);
+    const answers = hasChanged && traefik ? await probeTraefik(kubectl, traefik, config, states) : [];
     // The wait for the certificates has named their DNS records.
     const faults = states.flatMap((state) => (state.awaitsDns === true ? [] : state.faults));
     for (const fault of new Set([...faults, ...answers])) log(`warning: ${fault}`);
@@ -64,28 +59,39 @@ async function readAccepted(kubectl: Kubectl, routes: readonly PublicRoute[], se
 }
 
 /** Sends the requests through the API server, so they depend neither on this machine's DNS nor on a proxy or a firewall before Traefik. */
-async function probeTraefik(kubectl: Kubectl, config: Config, all: readonly string[]): Promise<string[]> {
-  const { offered, expose } = config.ingress;
-  const traefik = {
-    namespace: offered?.namespace ?? config.namespaces.ingress,
-    service: platformParts.traefik.pods.app,
-  };
-  const faults: string[] = [];
-  for (const [port, urls] of Map.groupBy(all, (url) =>
-    url.startsWith("https:") ? expose.httpsPort : expose.httpPort,
-  )) {
-    // The account of a tenant's CI may not forward ports there.
-    using forward = await forwardPort(kubectl, { ...traefik, port }).catch(() => undefined);
-    if (forward === undefined) break;
-    const probe = (url: string) =>
-      probeUrl(url, forward.port).catch(
-        () => `${url} has not answered a request through the API server; check it yourself`,
-      );
-    // Traefik reloads at most every two seconds.
-    const found = await mapLimited(urls, 12, async (url) => (await probe(url)) && sleep(3000).then(() => probe(url)));
-    faults.push(...found.flatMap((fault) => fault ?? []), ...(await recordFaults(kubectl, config, urls)));
-  }
-  return faults;
+async function probeTraefik(
+  kubectl: Kubectl,
+  traefik: TraefikAddress,
+  config: Config,
+  routes: readonly RouteState[],
+): Promise<string[]> {
+  const first = await probeAll(kubectl, traefik, routes);
+  const suspects = [...first].flatMap(([route, faults]) => (faults.length === 0 ? [] : route));
+  // Traefik reloads at most every two seconds.
+  if (suspects.length > 0) await sleep(3000);
+  const lasting = await probeAll(kubectl, traefik, suspects);
+  const served = [...first.keys()].flatMap(({ url, faults }) => (faults.length === 0 ? url : []));
+  return [...[...lasting.values()].flat(), ...(served.length === 0 ? [] : await recordFaults(kubectl, config, served))];
+}
+
+/** What is wrong with each route's answer. Empty if the account may not forward ports to Traefik, as that of a tenant's CI. */
+async function probeAll(
+  kubectl: Kubectl,
+  traefik: TraefikAddress,
+  routes: readonly RouteState[],
+): Promise<Map<RouteState, string[]>> {
+  await using client = new TraefikClient(kubectl, traefik);
+  const probed = await mapLimited(routes, 12, async (route): Promise<[RouteState, string[]][]> => {
+    const { url, faults } = route;
+    const port = await client.localPort(url);
+    if (port === undefined) return [];
+    const unanswered = `${url} has not answered a request through the API server; check it yourself`;
+    const fault = faults.length === 0 ? await probeUrl(url, port).catch(() => unanswered) : undefined;
+    // A site that still lacks its certificate can have a loop too.
+    const loop = await client.findLoop(url);
+    return [[route, [fault ?? [], loop === undefined ? [] : describeLoop(loop)].flat()]];
+  });
+  return new Map(probed.flat());
 }
 
 /** The records of the issuer's hostnames have been checked with their certificates. */

@@ -23,6 +23,8 @@ export class RunningCluster {
   pullSeconds: PullSeconds = () => 0;
   /** Called after each call that changes the cluster. */
   onWrite: (() => void) | undefined;
+  /** The local ports that stand for those of Traefik's Service. @default it cannot be reached */
+  traefikPorts: Readonly<Record<string, number>> = {};
   /** The local ports of the servers that stand for all pods, by their answer. */
   readonly #ports = new Map<string, number>();
   #reconciledAt = 0;
@@ -77,6 +79,8 @@ export class RunningCluster {
   }
 
   #forward([, , namespace, target = "", ports]: readonly string[]): Response {
+    const local = target === "service/traefik" ? this.traefikPorts[ports?.slice(1) ?? ""] : undefined;
+    if (local !== undefined) return { code: 0, text: `Forwarding from 127.0.0.1:${local} -> 1\n`, keepsRunning: true };
     const pod = this.store.get("Pod", namespace, target.replace("pod/", ""));
     const { PORT, STATUS = "200" } = (pod && isReady(pod) && processOf(pod)?.env) || {};
     if (ports !== `:${PORT}`) return { code: 1, text: "error: lost connection to pod\n" };
