@@ -15,6 +15,7 @@ import { createRun } from "../create-run.ts";
 import { requireDeployAccess } from "../../operations/access/deploy-access.ts";
 import { unshareReleases } from "../../operations/access/share-releases.ts";
 import { freeNamespace } from "../../operations/previews/reservations.ts";
+import { refuseUndeployed } from "../../operations/stack/taken-namespaces.ts";
 
 /** `npx quorum down`: deletes all objects that a stack created, except for protected and retained ones, unless it has `--delete-data`. */
 export async function down(argv: string[]): Promise<number> {
@@ -24,6 +25,7 @@ export async function down(argv: string[]): Promise<number> {
   await requireDeployAccess(onCluster);
   await guardEphemeral(onCluster);
   const run = await selectEngine(onCluster);
+  await refuseUndeployed(run);
   await destroy(run, options["delete-data"] === true);
   await unshareReleases(run);
   await removeReleases(run);

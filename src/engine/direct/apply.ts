@@ -62,7 +62,7 @@ export async function applyPlan(
   const unlisted = () =>
     unionOf(
       plan.remembered,
-      plan.removals.map(({ entry }) => entry),
+      plan.removals.flatMap(({ entry, lostTo }) => (lostTo === undefined ? entry : [])),
     );
   const before = plan.inventory ?? { entries: unlisted(), outputs: {} };
   const during = {

@@ -2,9 +2,9 @@ import { takeLock } from "../../system/lock.ts";
 import { findByLabel } from "../inventory/adopt.ts";
 import { deletions, recordInventory, removeAll } from "./apply.ts";
 import { findHome } from "../inventory/find-home.ts";
-import type { StackHome } from "../inventory/stack-home.ts";
+import { isForeign, isOurs, type StackHome } from "../inventory/stack-home.ts";
 import { entriesOf, inventoryIdentity, readInventory, unionOf, type InventoryEntry } from "../inventory/inventory.ts";
-import type { Kubectl } from "../kubernetes/kubectl.ts";
+import { type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
 import { lossesOfRemoval, userLosses, warnOfLosses } from "../inventory/data-loss.ts";
 import { deletedOf, planRemovals, type Removal } from "../inventory/removals.ts";
 import { Lease } from "../inventory/lease.ts";
@@ -14,7 +14,7 @@ import { describe, identityOf, keyOf, type ObjectIdentity } from "../runtime/obj
 import { claimOf, type Evaluation, evaluate, openCluster, type Session } from "../session/session.ts";
 import { isControlPlaneStep } from "../hosts/host-step.ts";
 import { type DataDeletion, deleteData, planDataDeletion } from "../inventory/delete-data.ts";
-import { deleteKeptLines } from "../inventory/delete-kept.ts";
+import { deleteKeptLines, withoutShared } from "../inventory/delete-kept.ts";
 import type { ConfirmDeletion, RemovalGuard } from "../engine.ts";
 
 /** Deletes every object of the stack, except for protected and retained ones, which are listed. Hosts keep their control plane. */
@@ -42,17 +42,28 @@ export async function down(session: Session, guard?: RemovalGuard, withData?: Co
   else if (session.confirm === undefined) warnOfLosses("down", userLosses(removed), log);
   else await session.confirm(await lossesOfRemoval(kubectl, removed));
   const claims = await removeObjects(session, kubectl, home, removals, deletion);
-  const kept = removals.filter(({ keptBecause }) => keptBecause !== undefined).map(({ entry }) => entry);
+  const kept = removals.filter(({ keptBecause }) => keptBecause !== undefined);
   const hosts = evaluation.resources.some(isControlPlaneStep) ? "; hosts keep their control plane" : "";
   log(`${deletions(removals).length} deleted, ${kept.length + claims.length} kept${hosts}`);
   if (deletion !== undefined) return;
-  for (const line of deleteKeptLines(evaluation.cluster, deletable(kept, claims))) log(line);
+  for (const line of deleteKeptLines(evaluation.cluster, await findDeletable(kubectl, home, kept, claims))) log(line);
 }
 
 /** What the user can delete of the kept objects and claims. A namespace with an object of another stack must stay, with its other claims. */
-function deletable(kept: readonly InventoryEntry[], claims: readonly ObjectIdentity[]): ObjectIdentity[] {
-  const shared = new Set(kept.flatMap(({ keep, namespace }) => (keep === undefined && namespace) || []));
-  const own = kept.filter(({ keep, kind, name }) => keep !== undefined && !(kind === "Namespace" && shared.has(name)));
+async function findDeletable(
+  kubectl: Kubectl,
+  home: StackHome,
+  kept: readonly Removal[],
+  claims: readonly ObjectIdentity[],
+): Promise<ObjectIdentity[]> {
+  const namespaces = kept.flatMap(({ entry }) => (entry.kind === "Namespace" ? entry : []));
+  const retained = kept.flatMap(({ entry }) => (entry.keep === undefined ? [] : entry));
+  const unshared = await withoutShared(kubectl, home, unionOf(namespaces, retained));
+  const shared = new Set([
+    ...kept.flatMap(({ entry, lostTo }) => (lostTo && entry.namespace) ?? []),
+    ...namespaces.flatMap((entry) => (unshared.includes(entry) ? [] : entry.name)),
+  ]);
+  const own = unshared.filter(({ keep, kind, name }) => keep && !(kind === "Namespace" && shared.has(name)));
   const used = new Set(own.map(({ namespace }) => namespace));
   return [...own, ...claims.filter(({ namespace = "" }) => used.has(namespace) && !shared.has(namespace))];
 }
@@ -64,12 +75,25 @@ async function findEntries(
 ): Promise<{ entries: InventoryEntry[]; hasInventory: boolean }> {
   const [stored] = await kubectl.get([inventoryIdentity(home.name)]);
   const program = entriesOf(evaluation.waves);
-  const before =
-    stored === undefined ? unionOf(await findByLabel(kubectl, home, []), program) : readInventory(stored).entries;
+  const before = stored === undefined ? await findOwn(kubectl, home, program) : readInventory(stored).entries;
   // The program determines what is protected now; the inventory determines what was created.
   const known = new Map(program.map((entry) => [keyOf(entry), entry]));
   const entries = before.map((entry) => known.get(keyOf(entry)) ?? entry);
   return { entries, hasInventory: stored !== undefined };
+}
+
+/** The objects of a stack without an inventory. Others may have created objects with the program's names. */
+async function findOwn(
+  kubectl: Kubectl,
+  home: StackHome,
+  program: readonly InventoryEntry[],
+): Promise<InventoryEntry[]> {
+  const [labelled, found] = await Promise.all([findByLabel(kubectl, home, []), kubectl.get(program)]);
+  const live = new LiveObjects(found);
+  return unionOf(
+    labelled,
+    program.filter((entry) => isOurs(live.find(entry)?.metadata.labels, home)),
+  );
 }
 
 /** @returns the claims that stay in the kept namespaces, but are no objects of the program */
@@ -89,9 +113,9 @@ async function removeObjects(
     for (const { entry, keptBecause } of kept) log(`! ${describe(entry)} stays: ${keptBecause ?? ""}`);
     if (deletion !== undefined) await deleteData(kubectl, deletion, session);
     await removeAll(removed, { kubectl, timeoutSeconds, log });
-    claims = await claimsLeft(kubectl, kept);
+    claims = await claimsLeft(kubectl, home, kept);
     for (const claim of claims) log(`! ${describe(claim)} stays: its namespace is kept`);
-    const ours = kept.filter(({ keptBecause }) => !keptBecause?.startsWith("its label")).map(({ entry }) => entry);
+    const ours = kept.filter(({ lostTo }) => lostTo === undefined).map(({ entry }) => entry);
     if (ours.length > 0) await recordInventory(kubectl, home, ours, {});
     else await kubectl.remove([inventoryIdentity(home.name)], timeoutSeconds);
   } finally {
@@ -102,13 +126,13 @@ async function removeObjects(
 }
 
 /** Claims in the kept namespaces that are not objects of the program, as those of StatefulSets and operators. */
-async function claimsLeft(kubectl: Kubectl, kept: readonly Removal[]): Promise<ObjectIdentity[]> {
+async function claimsLeft(kubectl: Kubectl, home: StackHome, kept: readonly Removal[]): Promise<ObjectIdentity[]> {
   const listed = new Set(kept.map(({ entry }) => keyOf(entry)));
-  const namespaces = kept.flatMap(({ entry }) => (entry.kind === "Namespace" ? [entry.name] : []));
+  const namespaces = kept.flatMap(({ entry, lostTo }) => (entry.kind === "Namespace" && !lostTo ? [entry.name] : []));
   const found = await Promise.all(namespaces.map((name) => getPermitted(kubectl, ["pvc", "-n", name])));
   return found
     .flatMap((claims) => claims ?? [])
-    .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+    .filter(({ metadata }) => metadata.deletionTimestamp === undefined && !isForeign(metadata.labels, home))
     .map(identityOf)
     .filter((claim) => !listed.has(keyOf(claim)));
 }

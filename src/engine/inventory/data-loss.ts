@@ -15,7 +15,7 @@ import {
 } from "../runtime/objects.ts";
 import { getPermitted } from "../kubernetes/read-objects.ts";
 import { leavesReplicas } from "./scale.ts";
-import { deletedOf } from "./removals.ts";
+import { deletedOf, listedKinds } from "./removals.ts";
 import type { InventoryEntry } from "./inventory.ts";
 
 /** An object that `up` deletes or shrinks, with the data that are lost: they are neither in the program nor in the state. */
@@ -39,8 +39,6 @@ const holders = new Set([
   "Secret",
 ]);
 /** Kinds that users and their tools create in a namespace, in addition to claims. Objects that these create have an owner. */
-export const listedKinds =
-  "persistentvolumeclaims,secrets,deployments.apps,statefulsets.apps,daemonsets.apps,cronjobs.batch";
 /** Shows which values of a Secret the program wrote. */
 const managed = "--show-managed-fields";
 /** Maximum number of other users' objects that are listed by name. */

@@ -13,7 +13,7 @@ import {
   type ObjectIdentity,
   ownersOf,
 } from "../runtime/objects.ts";
-import { type DataLoss, listedKinds, lossesOfRemoval } from "./data-loss.ts";
+import { type DataLoss, lossesOfRemoval } from "./data-loss.ts";
 import type { InventoryEntry } from "./inventory.ts";
 import { deletedOf, planRemovals, type Removal } from "./removals.ts";
 import { isOurs, type StackHome } from "./stack-home.ts";
@@ -46,14 +46,15 @@ export async function planDataDeletion(
   home: StackHome,
   entries: readonly InventoryEntry[],
 ): Promise<DataDeletion> {
-  const owned = await planRemovals(kubectl, home, entries.map(withoutRetention), []);
-  const unshared = await Promise.all(owned.map((removal) => keepShared(kubectl, home, removal)));
-  const deleted = deletedOf(unshared);
+  const planned = await planRemovals(kubectl, home, entries.map(withoutRetention), [], true);
+  const owned = planned.filter(({ lostTo }) => lostTo === undefined);
+  const deleted = deletedOf(planned);
   const found = await Promise.all(namespacesOf(owned).map((name) => readClaims(kubectl, home, name, deleted)));
   const spared = new Map(found.flatMap((each) => each.spared));
   const original = new Map(entries.map((entry) => [keyOf(entry), entry]));
   // What stays must be as well protected from the next `down` as it was before.
-  const removals = unshared.map(({ entry, keptBecause }) => ({
+  const removals = planned.map(({ entry, keptBecause, ...others }) => ({
+    ...others,
     entry: original.get(keyOf(entry)) ?? entry,
     keptBecause: keptBecause ?? spared.get(describe(entry)),
   }));
@@ -94,20 +95,6 @@ const namespacesOf = (removals: readonly Removal[]): string[] => [
 
 const isOfOtherStack = ({ metadata: { labels } }: KubeObject, home: StackHome): boolean =>
   labels?.[stackLabel] !== undefined && !isOurs(labels, home);
-
-/** Deleting a namespace or a definition deletes all of its objects, so it stays if one of them is another stack's. */
-async function keepShared(kubectl: Kubectl, home: StackHome, removal: Removal): Promise<Removal> {
-  const { entry, keptBecause } = removal;
-  if (keptBecause !== undefined || !["Namespace", "CustomResourceDefinition"].includes(entry.kind)) return removal;
-  const contents = await getPermitted(
-    kubectl,
-    entry.kind === "Namespace" ? [listedKinds, "-n", entry.name] : [entry.name, "-A"],
-  );
-  if (contents === undefined) return { entry, keptBecause: "its objects cannot be listed, and may be another stack's" };
-  const other = contents.find((object) => isOfOtherStack(object, home));
-  if (other === undefined) return removal;
-  return { entry, keptBecause: `it holds ${titleOf(other)} of stack ${other.metadata.labels?.[stackLabel] ?? ""}` };
-}
 
 /** Whether a pod or a workload mounts a claim of its namespace. */
 function mounts(object: KubeObject, claim: KubeObject): boolean {

@@ -1,13 +1,25 @@
 import { groupOf } from "../../plan/objects/index.ts";
 import { shellQuote } from "../../plan/util/index.ts";
-import type { KubectlTarget } from "../kubernetes/kubectl.ts";
+import type { Kubectl, KubectlTarget } from "../kubernetes/kubectl.ts";
 import type { ObjectIdentity } from "../runtime/objects.ts";
+import { findForeignContents } from "./removals.ts";
+import type { StackHome } from "./stack-home.ts";
 
 const word = (text: string): string => (/^[\w@:./-]+$/.test(text) ? text : shellQuote(text));
 
 function argumentOf({ apiVersion, kind, name }: ObjectIdentity): string {
   const [type, group] = [kind === "PersistentVolumeClaim" ? "pvc" : kind.toLowerCase(), groupOf(apiVersion)];
   return `${type}${group === "" ? "" : `.${group}`}/${name}`;
+}
+
+/** The kept objects without the namespaces and definitions that hold an object of another stack. */
+export async function withoutShared<Entry extends ObjectIdentity>(
+  kubectl: Kubectl,
+  home: StackHome,
+  kept: readonly Entry[],
+): Promise<Entry[]> {
+  const foreign = await Promise.all(kept.map((entry) => findForeignContents(kubectl, home, entry)));
+  return kept.filter((_, index) => (foreign[index] ?? []).length === 0);
 }
 
 /** Tells the user the commands that delete what `down` has kept. */

@@ -1,23 +1,27 @@
 import { ownerLabel, stackLabel } from "../../../components/platform/stack-labels.ts";
 import { describe, type DesiredObject, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
 import { count } from "../../plan/util/index.ts";
-import { isOurs, type StackHome } from "./stack-home.ts";
+import { isForeign, isOurs, type StackHome } from "./stack-home.ts";
 import type { Inventory } from "./inventory.ts";
 
 /**
- * Objects that others have created must not be changed, and `down` must never delete them. An object belongs to the
- * stack if its inventory or its labels say so.
+ * Objects that others have created must not be changed, and `down` must never delete them. The labels decide: an inventory only
+ * vouches for an object that has lost them.
  *
+ * @param isState whether the inventory is Pulumi's state, which also has the objects from before a rename, or from before owners existed
  * @throws with every such object and the possible fixes
  */
 export function refuseForeign(
   candidates: readonly { readonly desired: Pick<DesiredObject, "key">; readonly live: KubeObject | undefined }[],
   home: StackHome,
   inventory: Inventory | undefined,
+  isState: boolean,
 ): void {
-  const ours = new Set((inventory?.entries ?? []).map(keyOf));
+  const listed = new Set((inventory?.entries ?? []).map(keyOf));
+  const isVouchedFor = (key: string, { metadata: { labels } }: KubeObject): boolean =>
+    listed.has(key) && (isState ? !isForeign(labels, home) : labels?.[stackLabel] === undefined);
   const foreign = candidates.flatMap(({ desired, live }) =>
-    live === undefined || ours.has(desired.key) || isOurs(live.metadata.labels, home) ? [] : [live],
+    live === undefined || isVouchedFor(desired.key, live) || isOurs(live.metadata.labels, home) ? [] : [live],
   );
   if (foreign.length === 0) return;
   const lines = foreign.map((live) => `  ${describe(identityOf(live))}${ownerDescription(live)}`);

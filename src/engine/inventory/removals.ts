@@ -1,15 +1,24 @@
 import { ownerLabel, stackLabel } from "../../../components/platform/stack-labels.ts";
-import { isOurs, type StackHome } from "./stack-home.ts";
+import { isForeign, isOurs, type StackHome } from "./stack-home.ts";
 import { type InventoryEntry, withoutThose } from "./inventory.ts";
 import { type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
-import { describe } from "../runtime/objects.ts";
+import { getPermitted } from "../kubernetes/read-objects.ts";
+import { describe, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
 
 /** An object that was removed from the program. */
 export interface Removal {
   readonly entry: InventoryEntry;
   /** Why it is kept anyway; undefined if it is deleted. */
   readonly keptBecause: string | undefined;
+  /** Set if its labels do not assign it to the stack. It is then neither deleted nor recorded, and no message advises its deletion. */
+  readonly lostTo?: "another stack" | "no stack";
+  /** Whether it is a namespace or a definition with an object of another stack. @default false */
+  readonly isShared?: boolean;
 }
+
+/** The kinds in a namespace that have data, or that run pods. */
+export const listedKinds =
+  "persistentvolumeclaims,secrets,deployments.apps,statefulsets.apps,daemonsets.apps,cronjobs.batch";
 
 /** The objects among removals that are deleted. */
 export function deletedOf<Entry>(
@@ -18,29 +27,55 @@ export function deletedOf<Entry>(
   return removals.filter(({ keptBecause }) => keptBecause === undefined).map(({ entry }) => entry);
 }
 
-/** Decides whether to delete or keep each object that is in the inventory but no longer in the program. */
+/**
+ * Decides whether to delete or keep each object that is in the inventory but no longer in the program.
+ *
+ * @param needsContents whether a namespace or a definition stays if its objects cannot be listed
+ */
 export async function planRemovals(
   kubectl: Kubectl,
   home: StackHome,
   before: readonly InventoryEntry[],
   now: readonly InventoryEntry[],
+  needsContents = false,
 ): Promise<Removal[]> {
   const removed = withoutThose(before, now);
   if (removed.length === 0) return [];
   const live = new LiveObjects(await kubectl.get(removed));
   const present = removed.filter((entry) => live.find(entry) !== undefined);
-  const removals = present.map((entry) => {
-    if (entry.keep !== undefined) return { entry, keptBecause: `it is ${entry.keep}` };
+  const removals = present.map((entry): Removal => {
     const labels = live.find(entry)?.metadata.labels;
+    if (isOurs(labels, home)) return { entry, keptBecause: entry.keep && `it is ${entry.keep}` };
     const label = labels?.[stackLabel] === home.stack ? ownerLabel : stackLabel;
     return {
-      entry,
-      keptBecause: isOurs(labels, home)
-        ? undefined
-        : `its label ${label} is ${labels?.[label] ?? "missing"}, so it no longer belongs to this stack`,
+      entry: { ...entry, keep: undefined },
+      keptBecause: `its label ${label} is ${labels?.[label] ?? "missing"}, so it no longer belongs to this stack`,
+      lostTo: isForeign(labels, home) ? "another stack" : "no stack",
     };
   });
-  return keepNamespacesInUse(removals, now);
+  const unshared = removals.map(async (removal): Promise<Removal> => {
+    const { entry, keptBecause } = removal;
+    if (keptBecause !== undefined) return removal;
+    const foreign = await findForeignContents(kubectl, home, entry);
+    if (foreign === undefined && needsContents)
+      return { entry, keptBecause: "its objects cannot be listed, and may be another stack's" };
+    if (foreign?.[0] === undefined) return removal;
+    const { kind, metadata } = foreign[0];
+    const held = `${kind} ${metadata.name} of stack ${metadata.labels?.[stackLabel] ?? ""}`;
+    return { entry, keptBecause: `it holds ${held}`, isShared: true };
+  });
+  return keepNamespacesInUse(await Promise.all(unshared), now);
+}
+
+/** The objects of other stacks that would be deleted with a namespace or a definition; undefined if they cannot be listed. */
+export async function findForeignContents(
+  kubectl: Kubectl,
+  home: StackHome,
+  { kind, name }: ObjectIdentity,
+): Promise<KubeObject[] | undefined> {
+  if (kind !== "Namespace" && kind !== "CustomResourceDefinition") return [];
+  const contents = await getPermitted(kubectl, kind === "Namespace" ? [listedKinds, "-n", name] : [name, "-A"]);
+  return contents?.filter(({ metadata }) => isForeign(metadata.labels, home));
 }
 
 /** Deleting a namespace deletes everything in it, so a namespace with a retained object is retained too. */

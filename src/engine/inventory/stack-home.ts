@@ -10,6 +10,8 @@ export interface StackHome {
   readonly name: string;
   /** Whether the stack adopts existing objects without an owner. */
   readonly takesOver?: boolean;
+  /** The names under which Pulumi's state has written its objects, as before `pulumi stack rename`. @default none */
+  readonly formerNames?: readonly Pick<StackHome, "stack" | "owner">[];
 }
 
 /** The identity of a stack whose name is not used by another repository. */
@@ -28,4 +30,14 @@ export function isOurs(labels: Readonly<Record<string, string>> | undefined, hom
   if (labels?.[stackLabel] !== home.stack) return false;
   const owner = labels[ownerLabel];
   return owner === home.owner || (owner === undefined && home.name === home.stack);
+}
+
+/**
+ * Whether an object's labels assign it to another stack or repository, whatever an inventory or a program says. An object without
+ * labels is neither ours nor foreign.
+ */
+export function isForeign(labels: Readonly<Record<string, string>> | undefined, home: StackHome): boolean {
+  const { [stackLabel]: stack, [ownerLabel]: owner } = labels ?? {};
+  if (stack === undefined || isOurs(labels, home) || (stack === home.stack && owner === undefined)) return false;
+  return home.formerNames?.some((former) => former.stack === stack && former.owner === owner) !== true;
 }

@@ -2,7 +2,7 @@ import { findByLabel, isApplied, isPulumiManaged } from "../inventory/adopt.ts";
 import { deliveredBy, DeliveredError, deliveryFix } from "../inventory/delivered.ts";
 import { guardData } from "../inventory/data-guards.ts";
 import { refuseForeign } from "../inventory/foreign.ts";
-import { isOurs, type StackHome } from "../inventory/stack-home.ts";
+import { isForeign, isOurs, type StackHome } from "../inventory/stack-home.ts";
 import { deletedOf, planRemovals, type Removal } from "../inventory/removals.ts";
 import { mapValues, valueAt } from "../../plan/util/index.ts";
 import { type DataRules, isServing } from "../../plan/workloads/index.ts";
@@ -141,9 +141,10 @@ export async function planChanges(
   const guarded = { before, desired: inProgram, allowsEmpty, rules, targets };
   const { replaced, adopted } = await guardData(kubectl, guarded);
   refuseForeign(
-    candidates.filter(({ desired }) => !adopted.includes(desired)),
+    candidates.filter(({ desired, live }) => !adopted.includes(desired) || isForeign(live?.metadata.labels, home)),
     home,
     inventory,
+    pulumi !== undefined,
   );
   const namespaces = namespacesAmong(inProgram.filter(exists));
   const requested = candidates.filter(({ live, dryRun }) => live === undefined || same?.has({ live, dryRun }) !== true);
@@ -175,8 +176,8 @@ export async function planChanges(
         live !== undefined && changes[index]?.action === "same" && !holdsSecret(desired) ? [{ live, dryRun }] : [],
       ),
     );
-  const deleted = deletedOf(removals);
-  const remembered = chosen === undefined ? untouched : withoutThose(known, deleted);
+  const dropped = [...deletedOf(removals), ...removals.flatMap(({ entry, lostTo }) => (lostTo ? entry : []))];
+  const remembered = chosen === undefined ? untouched : withoutThose(known, dropped);
   const desired = new Set([...all.map(({ desired }) => desired.key), keyOf(inventoryAt)]);
   const awaited = leaving.map(identityOf).filter((identity) => desired.has(keyOf(identity)));
   return { waves, changes, removals, remembered, inventory, leaving: awaited, replaced, adopted };

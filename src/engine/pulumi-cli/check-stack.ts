@@ -4,7 +4,7 @@ import { reappliedAnnotation } from "../../program/run-annotations.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { liveEntry } from "../inventory/adopt.ts";
 import { lossesOfRemoval } from "../inventory/data-loss.ts";
-import { findHome } from "../inventory/find-home.ts";
+import { findHome, OwnerQuestion } from "../inventory/find-home.ts";
 import { type InventoryEntry, inventoryIdentity, readInventory, unionOf } from "../inventory/inventory.ts";
 import { Lease } from "../inventory/lease.ts";
 import { isOurs, plainHome, type StackHome } from "../inventory/stack-home.ts";
@@ -17,6 +17,7 @@ import { planStack } from "../planner/plan-stack.ts";
 import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
 import { planWaves } from "../runtime/waves.ts";
 import { claimOf, type Evaluation, openCluster, type Session } from "../session/session.ts";
+import { withFormerNames } from "./foreign-objects.ts";
 import { stateEntries } from "./state-objects.ts";
 import { skipAwaitAnnotation } from "./annotate-run.ts";
 import { evaluateObjects, type UnbuiltProgram } from "../session/evaluate-objects.ts";
@@ -77,18 +78,20 @@ export async function checkStack(session: Session, run: PulumiRun): Promise<Chec
 
 const firstLine = (error: unknown): string => (error as Error).message.split("\n")[0] ?? "";
 
-async function openStack(session: Session, { access, mayBeDown }: PulumiRun): Promise<OpenStack | undefined> {
+async function openStack(session: Session, { access, mayBeDown, state }: PulumiRun): Promise<OpenStack | undefined> {
   if (access === undefined) return undefined;
   const kubectl = await openCluster(session, access);
   const claim = claimOf(session);
+  const withState = async (home: StackHome) => (state === undefined ? home : withFormerNames(kubectl, home, state));
   try {
-    const home = await findHome(kubectl, claim, undefined);
+    const home = await withState(await findHome(kubectl, claim, undefined));
     const [inventory] = await kubectl.get([inventoryIdentity(home.name)]);
     return { access, kubectl, home, inventory };
   } catch (error) {
     // An account for Pulumi may have no access to quorum's namespace.
-    if (isForbidden(error)) return { access, kubectl, home: plainHome(claim.stack, claim.owner), inventory: undefined };
-    if (!mayBeDown || error instanceof Interrupted) throw error;
+    if (isForbidden(error))
+      return { access, kubectl, home: await withState(plainHome(claim.stack, claim.owner)), inventory: undefined };
+    if (!mayBeDown || error instanceof Interrupted || error instanceof OwnerQuestion) throw error;
     session.log(`warning: only the policy is checked for now, as the cluster cannot be read: ${firstLine(error)}`);
     return undefined;
   }

@@ -13,11 +13,11 @@ import { findLosses, lossesOfRemoval } from "../inventory/data-loss.ts";
 import { keepClaims } from "../inventory/keep-claims.ts";
 import { deletedOf } from "../inventory/removals.ts";
 import { kubeconfigPath } from "../kubernetes/cluster-access.ts";
-import type { KubectlTarget } from "../kubernetes/kubectl.ts";
+import { isFailedRequest, isForbidden, type KubectlTarget, LiveObjects } from "../kubernetes/kubectl.ts";
 import { deleteJob } from "../planner/failed-jobs.ts";
 import { describe, identityOf, pulumiId } from "../runtime/objects.ts";
 import type { Registration } from "../runtime/registration.ts";
-import { evaluate, openCluster, reportHiddenSecrets, type Session } from "../session/session.ts";
+import { claimOf, evaluate, openCluster, reportHiddenSecrets, type Session } from "../session/session.ts";
 import type { Target } from "../targets.ts";
 import { type CheckedStack, checkStack } from "./check-stack.ts";
 import { openHostSteps } from "./host-steps.ts";
@@ -47,7 +47,10 @@ import { targetFlags } from "./pulumi-targets.ts";
 import { excludedFlags, mislabelledJobs, staleObjects, stateEntries } from "./state-objects.ts";
 import { reportChecks, supervise } from "./supervise.ts";
 import { usesClusterRegistry } from "../../plan/images/index.ts";
-import { deleteKeptLines } from "../inventory/delete-kept.ts";
+import { deleteKeptLines, withoutShared } from "../inventory/delete-kept.ts";
+import { type InventoryEntry, withoutThose } from "../inventory/inventory.ts";
+import { isForeign, plainHome } from "../inventory/stack-home.ts";
+import { withFormerNames, withoutDeleting } from "./foreign-objects.ts";
 import { isRollback } from "../../config/rollback-run.ts";
 import { sparingFlags } from "./spare-user-resources.ts";
 import { confirmLosses, lossesOfDown, lossesOfUp } from "./user-losses.ts";
@@ -68,6 +71,8 @@ export interface Pulumi {
   outputs(showsSecrets: boolean): Promise<Readonly<Record<string, unknown>>>;
   /** Deletes everything that is not protected; with `withData`, the stack's retained data too. */
   down(guard?: RemovalGuard, withData?: ConfirmDeletion): Promise<void>;
+  /** The state, with its secrets encrypted. */
+  read(): Promise<string>;
   /**
    * Makes the next `up` rerun the named control plane steps, which the state records as done.
    *
@@ -114,6 +119,7 @@ export async function openPulumi(options: PulumiSettings): Promise<Pulumi> {
       await show(onStack, ["destroy", "--yes", "--skip-preview", "--exclude-protected"]);
       for (const line of lines) settings.log(line);
     },
+    read: () => exportState(onStack),
     forget: async (steps, stale) => {
       const state = withUndoneSteps(await exportState(onStack), steps, stale);
       if (state !== undefined) await importState(onStack, state, settings);
@@ -191,7 +197,7 @@ async function upWith(
   targets: readonly Target[],
   { mirrorImages, beforeHostSteps, beforeWrite, onRollout, history }: Partial<UpOptions>,
 ): Promise<Outputs> {
-  const exported = await exportWorkingState(cli, settings);
+  let exported = await exportWorkingState(cli, settings);
   const state = readPulumiState(exported);
   const { resources } = parseState(exported);
   const opened = await settings.session();
@@ -204,6 +210,14 @@ async function upWith(
   const mayBeDown = settings.existingCluster === undefined;
   await using checked = await checkStack(session, { access, state: exported, isUp: true, mayBeDown });
   const { cluster } = checked;
+  const lost = cluster?.plan.removals.flatMap(({ entry, lostTo, isShared }) =>
+    lostTo === "another stack" || isShared === true ? entry : [],
+  );
+  const spared = state.isEmpty ? undefined : withoutDeleting(exported, lost ?? []);
+  if (spared !== undefined) {
+    await importState(cli, spared, settings);
+    exported = JSON.stringify(spared);
+  }
   const { onStack, runOwnSteps } = openHostSteps(annotating(cli, checked, true), exported, settings);
   const isSparing = isRollback(session.config.values) && targets.length === 0 && !state.isEmpty;
   const preview = async (flags: readonly string[] = []): Promise<PreviewedSteps> =>
@@ -357,15 +371,49 @@ async function prepareDestroy(
     );
     return [];
   }
+  const { foreign, deletable } = await sortByOwner(settings, exported, access, mayBeGone);
+  for (const object of foreign)
+    settings.log(`! ${describe(object)} stays: it belongs to another stack, or holds its objects`);
   await confirmLosses("down", settings, lossesOfDown(parseState(exported).resources), async () =>
     access === undefined || removed.length === 0
       ? []
-      : lossesOfRemoval(await openCluster(await settings.session(), access), removed),
+      : lossesOfRemoval(await openCluster(await settings.session(), access), withoutThose(removed, foreign)),
   );
-  if (updated !== undefined) await importState(onStack, updated, settings);
-  const kept = stateEntries(exported).filter(({ keep }) => keep !== undefined);
+  const changed = withoutDeleting(updated === undefined ? exported : JSON.stringify(updated), foreign) ?? updated;
+  if (changed !== undefined) await importState(onStack, changed, settings);
   // The state can have the content of a kubeconfig, which must not be printed.
-  return isSame && access !== undefined ? deleteKeptLines(access, kept) : [];
+  return isSame && access !== undefined ? deleteKeptLines(access, deletable) : [];
+}
+
+/**
+ * Finds the objects of a state that a destroy must spare, and the kept ones that the user can delete.
+ *
+ * @param mayBeGone whether a cluster that does not answer is no reason to stop
+ */
+async function sortByOwner(
+  settings: PulumiSettings,
+  exported: string,
+  access: KubectlTarget | undefined,
+  mayBeGone: boolean,
+): Promise<{ foreign: InventoryEntry[]; deletable: InventoryEntry[] }> {
+  const entries = stateEntries(exported);
+  const keptAmong = (some: readonly InventoryEntry[]) => some.filter(({ keep }) => keep !== undefined);
+  const unchecked = { foreign: [], deletable: keptAmong(entries) };
+  if (access === undefined || entries.length === 0) return unchecked;
+  const session = await settings.session();
+  const { stack, owner } = claimOf(session);
+  try {
+    const kubectl = await openCluster(session, access);
+    const home = await withFormerNames(kubectl, plainHome(stack, owner), exported);
+    const live = new LiveObjects(await kubectl.get(entries));
+    const own = entries.filter((entry) => !isForeign(live.find(entry)?.metadata.labels, home));
+    const unshared = await withoutShared(kubectl, home, own);
+    // A namespace that the stack keeps anyway stays in its state.
+    return { foreign: withoutThose(entries, [...unshared, ...keptAmong(own)]), deletable: keptAmong(unshared) };
+  } catch (error) {
+    if (isForbidden(error) || (mayBeGone && isFailedRequest(error))) return unchecked;
+    throw error;
+  }
 }
 
 async function reportImages(images: readonly BuiltImage[], { workspace, pushed }: PulumiSettings): Promise<void> {

@@ -52,8 +52,8 @@ export class PulumiEngine implements Engine {
     await cli.down(guard, withData);
   }
 
-  /** For changes of the CLI's state, which run neither the program nor a provider. */
-  openState(): Promise<Pick<Pulumi, "forget" | "moveServer" | "release" | "rotateCredential">> {
+  /** For reading and changing the CLI's state, which runs neither the program nor a provider. */
+  openState(): Promise<Pick<Pulumi, "read" | "forget" | "moveServer" | "release" | "rotateCredential">> {
     return this.#open({});
   }
 

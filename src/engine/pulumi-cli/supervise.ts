@@ -4,6 +4,7 @@ import { handToPulumi, isApplied, replaceAll } from "../inventory/adopt.ts";
 import { stopReplaced } from "../inventory/data-guards.ts";
 import { findLosses, warnOfLosses } from "../inventory/data-loss.ts";
 import { readInventory } from "../inventory/inventory.ts";
+import { isForeign } from "../inventory/stack-home.ts";
 import { withoutKubectlFields } from "../inventory/kubectl-fields.ts";
 import { type Kubectl, type KubectlTarget, LiveObjects } from "../kubernetes/kubectl.ts";
 import { rollsBack } from "../kubernetes/last-good.ts";
@@ -82,7 +83,7 @@ export async function supervise(
   if (inventory !== undefined)
     await replaceAll(kubectl, await kubectl.get(readInventory(inventory).entries), {
       transfer: handToPulumi,
-      isLeft: isApplied,
+      isLeft: (live) => isApplied(live) && !isForeign(live.metadata.labels, cluster.home),
     });
   await deleteUnstarted(session, kubectl, cluster.earlier, plan);
   await keepConnections(kubectl, changes, deletedOf(plan.removals));

@@ -23,6 +23,7 @@ import { printDue } from "./print-due.ts";
 import { protectTenants, requireOffer } from "../tenants/guard-tenants.ts";
 import { refuseSharedBackups } from "../tenants/shared-backups.ts";
 import { checkUrls } from "./check-urls.ts";
+import { refuseTakenNamespaces } from "../stack/taken-namespaces.ts";
 
 /** A step returns a new run if it changes the stack's configuration, or has a result for later steps. */
 type Step =
@@ -57,6 +58,7 @@ const rows: readonly Row[] = [
   { step: steps.fillLocalRegistry, except: ["pulumi", "local-start", "local-resume"], preview: "skip" },
   { step: steps.ensureOwner, except: ["pulumi"], preview: "skip" },
   { step: steps.selectEngine, except: ["pulumi", "dev"], preview: "same" },
+  { step: refuseTakenNamespaces, preview: "same" },
   { step: omitKnownAdvice, except: ["pulumi"], preview: "skip" },
   { step: steps.checkHandover, except: ["pulumi"], preview: "same" },
   { step: chooseRebuilds, from: newApp, preview: "same" },
