@@ -68,4 +68,6 @@ export interface UpOptions extends Pick<Session, "applied" | "ready" | "beforeWr
   readonly beforeHostSteps: () => Promise<void>;
   /** Whether the stack is probably up to date, so that comparing it first saves time. @default false */
   readonly expectsNoChange?: boolean;
+  /** Whether its host steps finish an operation on hosts, so that a refusal of the objects must not stop them. @default false */
+  readonly repairsHosts?: boolean;
 }

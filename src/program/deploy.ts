@@ -85,6 +85,8 @@ async function declareStack(options: DeployOptions, supervisor: Supervisor | und
   checkProgramValues(config, options);
   checkBuildContexts(config);
 
+  if (config.controlPlane.mode === "kubeadm") await supervisor?.checkBeforeHosts(options, record);
+
   const secrets = untrackedSecrets();
   // Host steps and images are declared next, before the transformations of objects are known.
   pulumi.runtime.registerStackTransformation(markSecrets(secrets, (type) => !type.startsWith("kubernetes:")));

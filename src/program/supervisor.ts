@@ -25,7 +25,7 @@ const lingerMilliseconds = 4000;
 export const isPulumiEngine = (): boolean =>
   runnerOf(pulumi.runtime.allConfig()) !== "direct" && pulumi.runtime.getEngine() !== undefined;
 
-/** The first line that the supervisor reads. */
+/** The first line that the supervisor reads, and the second too if the first has `precedesHosts`. */
 export interface SupervisorRequest extends ProgramOutline {
   /** `checks`: a command of quorum does everything else around this run. */
   readonly mode: "preview" | "checks" | "up";
@@ -40,6 +40,8 @@ export interface SupervisorRequest extends ProgramOutline {
   readonly kubeconfig: string | undefined;
   /** The `config` of `deploy()`, which the values already have. */
   readonly record: ProgramRecord | undefined;
+  /** Whether it asks only for the checks that need no cluster, as the host steps have yet to run. @default false */
+  readonly precedesHosts?: boolean;
 }
 
 /** A later line that the supervisor reads. If its input ends before `declared` or `failed`, Pulumi's engine has failed or was cancelled. */
@@ -142,21 +144,28 @@ export class Supervisor {
     throw Object.assign(new pulumi.RunError(message), { stack: message });
   }
 
-  /** @throws RunError with what `npx quorum up` would refuse */
-  async check(access: ClusterAccess, options: DeployOptions, record?: ProgramRecord): Promise<RunAnnotations> {
+  /** Pulumi runs a host step as soon as it is declared. @throws RunError with what is refused without a cluster */
+  async checkBeforeHosts(options: DeployOptions, record?: ProgramRecord): Promise<void> {
+    if (this.#mode === "up") await this.#ask(options, { kubeconfig: undefined, record, precedesHosts: true });
+  }
+
+  #ask(
+    options: DeployOptions,
+    request: Pick<SupervisorRequest, "kubeconfig" | "record" | "precedesHosts">,
+  ): Promise<RunAnnotations> {
     const values = pulumi.runtime.allConfig();
-    const request: SupervisorRequest = {
-      mode: this.#mode,
-      config: { project: pulumi.getProject(), stack: pulumi.getStack(), values, secretKeys: secretKeys() },
-      kubeconfig: access.context === undefined ? (await knownCluster(access))?.kubeconfig : undefined,
-      record,
-      ...outlineOf(options),
-    };
-    this.#send(request);
-    const annotations = await new Promise<RunAnnotations>((resolve, reject) => {
+    const config = { project: pulumi.getProject(), stack: pulumi.getStack(), values, secretKeys: secretKeys() };
+    this.#send({ mode: this.#mode, config, ...request, ...outlineOf(options) });
+    return new Promise((resolve, reject) => {
       this.#onPassed = resolve;
       this.#ended.then(() => reject(new pulumi.RunError("quorum supervise has ended without a result")), reject);
     });
+  }
+
+  /** @throws RunError with what `npx quorum up` would refuse */
+  async check(access: ClusterAccess, options: DeployOptions, record?: ProgramRecord): Promise<RunAnnotations> {
+    const kubeconfig = access.context === undefined ? (await knownCluster(access))?.kubeconfig : undefined;
+    const annotations = await this.#ask(options, { kubeconfig, record });
     // If the program ends before its objects are written, the end of its input tells the supervisor.
     this.#keepAlive(false);
     this.#hasPassed = true;

@@ -22,6 +22,10 @@ import { interrupt } from "../../system/process.ts";
 import type { Deployment } from "../../operations/deploy/deployment.ts";
 import { currentRebuilds } from "../../config/rebuilds.ts";
 import { deployOutline } from "../../program/deploy-outline.ts";
+import { annotationsFor } from "../../engine/pulumi-cli/annotate-run.ts";
+import { evaluateObjects } from "../../engine/session/evaluate-objects.ts";
+import { refuseOversized } from "../../operations/deploy/check-capacity.ts";
+import { verifySignatures } from "../../operations/deploy/steps.ts";
 
 const send = (message: SupervisorMessage): void => void process.stdout.write(`${JSON.stringify(message)}\n`);
 const nothing = (): undefined => undefined;
@@ -35,13 +39,16 @@ export async function superviseCommand(argv: string[]): Promise<number> {
   using _progress = displayTasks({ isTerminal: false, show: nothing, finish: nothing, close: nothing });
   const channel = openChannel();
   try {
-    const request = (await channel.messages.next()).value as SupervisorRequest | undefined;
-    if (request === undefined) return 0;
-    const stack = new RunningStack(request.config, request.record);
-    const program = () => deployOutline(request);
-    const run: Run = { options: { ...options, stack: stack.name }, stack, program, log: (log) => send({ log }) };
-    await superviseRun(run, request, channel);
-    return 0;
+    for (;;) {
+      const request = (await channel.messages.next()).value as SupervisorRequest | undefined;
+      if (request === undefined) return 0;
+      const stack = new RunningStack(request.config, request.record);
+      const program = () => deployOutline(request);
+      const run: Run = { options: { ...options, stack: stack.name }, stack, program, log: (log) => send({ log }) };
+      if (request.precedesHosts !== true) return await superviseRun(run, request, channel).then(() => 0);
+      await checkBeforeHosts(run, request);
+      send({ passed: annotationsFor([], false) });
+    }
   } catch (error) {
     const failure = describeFailure(addLineNumbers(error), process.env["QUORUM_DEBUG"] === "1");
     send({ error: error instanceof Interrupted ? "the deployment is unfinished; run pulumi up again" : failure });
@@ -79,6 +86,15 @@ function openChannel(): Channel {
       send({ passed, rebuilds: currentRebuilds() });
     },
   };
+}
+
+/** The checks that need no cluster. They print nothing but a refusal, as all checks are repeated after the host steps. */
+async function checkBeforeHosts(given: Run, { config }: SupervisorRequest): Promise<void> {
+  const run = { ...given, log: nothing };
+  const { objects } = await evaluateObjects({ ...(await openSession(run)), config }, undefined);
+  enforceUnderPulumi(run, objects, nothing);
+  await refuseOversized(run, objects);
+  await verifySignatures(run);
 }
 
 async function superviseRun(run: Run, request: SupervisorRequest, { proceed, messages }: Channel): Promise<void> {

@@ -18,12 +18,18 @@ export class DirectEngine implements Engine {
     this.#session = session;
   }
 
-  async up({ mirrorImages, beforeHostSteps, expectsNoChange = false, ...hooks }: UpOptions): Promise<UpResult> {
+  async up({
+    mirrorImages,
+    beforeHostSteps,
+    expectsNoChange = false,
+    repairsHosts = false,
+    ...hooks
+  }: UpOptions): Promise<UpResult> {
     const session = this.#session;
-    const { confirm, targets = [] } = session;
+    const { confirm, targets = [], hasNoHostSteps = false } = session;
     const seen =
-      confirm !== undefined || targets.length > 0 || expectsNoChange
-        ? await lookAhead({ ...session, history: hooks.history })
+      confirm !== undefined || targets.length > 0 || expectsNoChange || !(hasNoHostSteps || repairsHosts)
+        ? await lookAhead({ ...session, history: hooks.history }, repairsHosts)
         : {};
     if (targets.length === 0) await beforeHostSteps();
     if (seen.settled !== undefined) {

@@ -15,7 +15,7 @@ import { showOutput } from "../runtime/monitor.ts";
 import { OneOffJobs, rememberEnded } from "../planner/one-off.ts";
 import { noteRead } from "./read-ahead.ts";
 import { countChanges, nothingToChange, changeLines, summarize } from "../planner/report.ts";
-import { claimOf, type Evaluation, evaluate, openCluster, type Session } from "../session/session.ts";
+import { changedSteps, claimOf, type Evaluation, evaluate, openCluster, type Session } from "../session/session.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
 import { paintChange } from "../../system/terminal.ts";
 import { pushImages } from "./push-images.ts";
@@ -37,18 +37,7 @@ export interface UpResult {
 export async function up(session: Session): Promise<UpResult> {
   using _lock = takeLock(session.workspace, session.config.stack);
   const evaluation = await evaluate(session, "up");
-  return await deployObjects(session, evaluation).catch((error: unknown) => {
-    // The checks of the objects do not know that host steps have run before them.
-    if (error instanceof Error && hasChangedHosts(evaluation))
-      error.message = error.message.replace("nothing was changed", "only the hosts were changed");
-    throw error;
-  });
-}
-
-const hasChangedHosts = ({ steps }: Evaluation): boolean => steps.some(({ action }) => action !== "same");
-
-async function deployObjects(session: Session, evaluation: Evaluation): Promise<UpResult> {
-  session.enforcePolicy?.(evaluation.objects, session.log);
+  session.enforcePolicy?.(evaluation.objects, session.log, changedSteps(evaluation).length > 0);
   await session.ready;
   const outputs = showOutput(evaluation.outputs) as Record<string, unknown>;
   if (evaluation.cluster === undefined) {
@@ -92,7 +81,7 @@ async function applyObjects(
   const afterWave = await pushImages(session, kubectl, evaluation, plan);
   await session.beforeWrite?.({ kubectl, changes: plan.changes });
   // The steps have run by now, and may be why a workload is down.
-  const hostsChanged = hasChangedHosts(evaluation);
+  const hostsChanged = changedSteps(evaluation).length > 0;
   const guard = await RolloutGuard.start(plan, {
     ...guardSettings(session, evaluation.cluster),
     kubectl,

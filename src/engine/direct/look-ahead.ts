@@ -1,9 +1,7 @@
-import { existsSync } from "node:fs";
 import { count, list } from "../../plan/util/index.ts";
 import { isEmptyPlan } from "./apply.ts";
 import type { ChangePlan } from "../planner/changes.ts";
 import { planStack } from "../planner/plan-stack.ts";
-import { kubeconfigFile } from "../kubernetes/cluster-access.ts";
 import { findHome } from "../inventory/find-home.ts";
 import { type Inventory, sameInventory } from "../inventory/inventory.ts";
 import { findLosses, type DataLoss } from "../inventory/data-loss.ts";
@@ -11,11 +9,16 @@ import { showOutput } from "../runtime/monitor.ts";
 import { readAhead } from "./read-ahead.ts";
 import { CachingKubectl } from "../kubernetes/caching-kubectl.ts";
 import { countChanges, kubectlFieldsLines, nothingToChange } from "../planner/report.ts";
-import { claimOf, evaluate, type Evaluation, kubectlSettings, type Session } from "../session/session.ts";
+import { changedSteps, claimOf, evaluate, type Evaluation, kubectlSettings, type Session } from "../session/session.ts";
 import { unchangedInventory, type UpResult } from "./direct-up.ts";
 import { pendingOf } from "../rollout/wait.ts";
 import { asLookahead } from "../../config/runner.ts";
 import { findCopies } from "../rollout/old-connections.ts";
+import { Interrupted } from "../../system/errors.ts";
+import { isFailedRequest } from "../../system/kubectl-errors.ts";
+import { DeliveredError } from "../inventory/delivered.ts";
+import { refuseHeldLease } from "../inventory/lease.ts";
+import { evaluateObjects } from "../session/evaluate-objects.ts";
 
 /** Results of the check that `up` can reuse. */
 export interface Seen {
@@ -26,21 +29,23 @@ export interface Seen {
 
 /**
  * Checks whether an `up` can start before anything is created: images and host steps come before the objects, and would
- * already be done when the user declines the loss of data. Changes nothing.
+ * already be done when those are refused, or when the user declines the loss of data. Changes nothing.
  *
- * @throws if the user declines, or if targets cannot be deployed separately
+ * @param repairsHosts whether refusals wait until the host steps have run
+ * @throws what `up` would refuse, if the user declines, or if targets cannot be deployed separately
  */
-export async function lookAhead(session: Session): Promise<Seen> {
-  const { confirm, targets = [], workspace, config, ownHosts } = session;
-  // Hosts that are not a cluster yet have no data to lose.
-  if (targets.length === 0 && ownHosts === true && !existsSync(kubeconfigFile(workspace, config.stack))) return {};
-  // `up` prints all of this again, unless it has nothing to do.
+export async function lookAhead(session: Session, repairsHosts = false): Promise<Seen> {
+  const { confirm, targets = [] } = session;
+  // `up` prints all of this again, unless it ends here.
   const lines: string[] = [];
-  const log = (line: string) => void lines.push(line);
-  const { losses, recent, settled } = await evaluateAhead({ ...session, log }).catch((error: unknown): Lookahead => {
-    // `up` reports the error, unless it fixes it: the cluster may need a host step first. It then prompts once the cluster responds.
-    if (targets.length > 0 || (error instanceof Error && error.name === "Interrupted")) throw error;
-    return { losses: [] };
+  const quiet = { ...session, log: (line: string) => void lines.push(line) };
+  const { losses, recent, settled } = await evaluateAhead(quiet).catch((error: unknown): Lookahead => {
+    // A stack that was handed over still gets its images and host steps.
+    const mayContinue = repairsHosts || error instanceof DeliveredError || isFailedRequest(error);
+    // A host step may repair the cluster. `up` then checks and prompts once that responds.
+    if (mayContinue && targets.length === 0 && !(error instanceof Interrupted)) return { losses: [] };
+    for (const line of lines) session.log(line);
+    throw error;
   });
   await confirm?.(losses);
   if (settled !== undefined) for (const line of [...lines, nothingToChange(settled.evaluation)]) session.log(line);
@@ -53,14 +58,23 @@ interface Lookahead extends Seen {
 
 async function evaluateAhead(session: Session): Promise<Lookahead> {
   const ahead = await readAhead(session);
-  const evaluation = await evaluate({ ...session, config: asLookahead(session.config) }, "preview");
+  const evaluation = await evaluate({ ...session, config: asLookahead(session.config) }, "preview").catch(
+    async (error: unknown) => {
+      // The policy needs no cluster.
+      if (isFailedRequest(error))
+        session.enforcePolicy?.((await evaluateObjects(session, undefined)).objects, session.log);
+      throw error;
+    },
+  );
   session.enforcePolicy?.(evaluation.objects, session.log);
   const { targets = [], confirm } = session;
   if (targets.length > 0) refuseSteps(evaluation);
   const { cluster, objects, waves } = evaluation;
   if (cluster === undefined) return { losses: [] };
   const recent = ahead ?? new CachingKubectl(await kubectlSettings(session, cluster));
+  await session.checkEngine?.(recent);
   const home = await findHome(recent, claimOf(session), objects);
+  await refuseHeldLease(recent, home.name);
   const [plan, copies, history] = await Promise.all([
     planStack(session, recent, home, waves),
     findCopies(
@@ -81,10 +95,10 @@ async function evaluateAhead(session: Session): Promise<Lookahead> {
 }
 
 /** Whether images, hosts and objects match the program and are healthy. */
-function isSettled({ images, steps }: Evaluation, plan: ChangePlan, inventory: Inventory): boolean {
+function isSettled(evaluation: Evaluation, plan: ChangePlan, inventory: Inventory): boolean {
   return (
-    images.every(({ built, reference }) => !built && reference !== undefined) &&
-    steps.every(({ action }) => action === "same") &&
+    evaluation.images.every(({ built, reference }) => !built && reference !== undefined) &&
+    changedSteps(evaluation).length === 0 &&
     isEmptyPlan(plan) &&
     plan.leaving.length === 0 &&
     plan.inventory !== undefined &&
@@ -94,8 +108,8 @@ function isSettled({ images, steps }: Evaluation, plan: ChangePlan, inventory: I
 }
 
 /** Targets are objects. Hosts only change with the whole stack, and every object depends on them. */
-function refuseSteps({ steps }: Evaluation): void {
-  const missing = steps.filter(({ action }) => action !== "same").map(({ name, host }) => `${name} on ${host}`);
+function refuseSteps(evaluation: Evaluation): void {
+  const missing = changedSteps(evaluation).map(({ name, host }) => `${name} on ${host}`);
   if (missing.length === 0) return;
   throw new Error(
     `--target does not change hosts, but ${count(missing.length, "host step")} must run first: ${list(missing)}; run up without --target`,

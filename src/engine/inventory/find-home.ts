@@ -72,7 +72,7 @@ function query(stack: string, found: readonly ObjectIdentity[]): string {
   const more =
     found.length > listed ? [`  … and ${found.length - listed} more with the label ${stackLabel}=${stack}`] : [];
   return [
-    `the cluster has ${count(found.length, "object")} of a stack ${stack} without an owner, which may belong to another repository; nothing was changed. Run the command again`,
+    `the cluster has ${count(found.length, "object")} of a stack ${stack} without an owner, which may belong to another repository; no object was changed. Run the command again`,
     `  with --existing mine, if they belong to this repository: it adopts them, and deletes those that are no longer in the program`,
     `  with --existing leave, if not: they are not changed, and this stack is deployed next to them`,
     "They are:",

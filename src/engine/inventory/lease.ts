@@ -31,10 +31,30 @@ export function isFree({ metadata, spec }: LeaseObject, now: number): boolean {
   return ends < now || runIsDead(spec.holderIdentity, metadata.annotations?.[machineAnnotation]);
 }
 
+const listLeases = async (kubectl: Kubectl): Promise<LeaseObject[]> =>
+  (await getPermitted<LeaseObject>(kubectl, ["leases", "-n", recordsNamespace()])) ?? [];
+
 /** The names of the Leases that runs of any stack now hold. */
 export async function heldLeases(kubectl: Kubectl): Promise<string[]> {
-  const all = (await getPermitted<LeaseObject>(kubectl, ["leases", "-n", recordsNamespace()])) ?? [];
+  const all = await listLeases(kubectl);
   return all.flatMap((lease) => (isFree(lease, Date.now()) ? [] : (lease.metadata.name ?? [])));
+}
+
+function refuseHeld(lease: LeaseObject | undefined, stack: string): void {
+  if (lease === undefined || isFree(lease, Date.now())) return;
+  const { holderIdentity, acquireTime } = lease.spec;
+  throw new Error(
+    `stack ${stack} is being changed by another run (${holderIdentity ?? "unknown"}, since ${acquireTime ?? "unknown"}); wait until it ends, or stop it: its Lease expires ${durationSeconds} s later`,
+  );
+}
+
+/** Changes nothing. @throws if another run holds the stack's Lease */
+export async function refuseHeldLease(kubectl: Kubectl, stack: string): Promise<void> {
+  const all = await listLeases(kubectl);
+  refuseHeld(
+    all.find(({ metadata }) => metadata.name === leaseName(stack)),
+    stack,
+  );
 }
 
 /** A Lease in the cluster that prevents concurrent runs of a stack from any machine. */
@@ -76,12 +96,7 @@ export class Lease {
       if (present === undefined) continue;
       // A write whose response was lost.
       if (isSameLeaseTerm(present, desired)) return new Lease(kubectl, stack, present);
-      if (!isFree(present, Date.now())) {
-        const { holderIdentity, acquireTime } = present.spec;
-        throw new Error(
-          `stack ${stack} is being changed by another run (${holderIdentity ?? "unknown"}, since ${acquireTime ?? "unknown"}); wait until it ends, or stop it: its Lease expires ${durationSeconds} s later`,
-        );
-      }
+      refuseHeld(present, stack);
       const taken = await write(
         kubectl,
         "replace",

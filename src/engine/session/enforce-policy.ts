@@ -72,7 +72,7 @@ export async function evaluateRender(stack: Stack, log: (line: string) => void):
  *
  * @throws ExitError if a mandatory rule is violated
  */
-export function enforce(report: PolicyReport, log: (line: string) => void): void {
+export function enforce(report: PolicyReport, log: (line: string) => void, hasChangedHosts = false): void {
   const refused = refusals(report);
   // `policy` and `--verbose` show what a development stack would need in production.
   const isQuiet = isConcise() && isDevelopment(report.stack);
@@ -91,7 +91,7 @@ export function enforce(report: PolicyReport, log: (line: string) => void): void
   if (refused.length === 0) return;
   const lines = refused.map((item) => `  ${violationLine(item)}`);
   throw new ExitError(
-    `stack ${report.stack} violates the policy, so nothing was changed; fix it, or add an exception with a reason to quorum:policy.exceptions:\n${lines.join("\n")}`,
+    `stack ${report.stack} violates the policy, so ${hasChangedHosts ? "only the hosts were" : "nothing was"} changed; fix it, or add an exception with a reason to quorum:policy.exceptions:\n${lines.join("\n")}`,
     policyExitCode,
   );
 }

@@ -64,12 +64,18 @@ export interface Session {
   readonly ownHosts?: boolean;
   /** Set if the steps of the control plane are known to be unchanged, and its hosts are skipped. @default all hosts are needed */
   readonly offNodes?: OffNodes | undefined;
+  /** Whether the program is known to run nothing on a host. @default false */
+  readonly hasNoHostSteps?: boolean;
   /** For own servers: writes the user's kubeconfig, which takes the place of the step that prints one. @returns why there is none */
   readonly logIn?: (() => Promise<{ readonly reason: string } | undefined>) | undefined;
   /** Called at each `up` for each image that the stack builds, new or not. @default none */
   readonly pushed?: (image: PushedImage) => Promise<void>;
   /** Checks the objects before any is compared or changed; throws if they are not allowed. @default no check */
-  readonly enforcePolicy?: (objects: readonly DesiredObject[], log: (line: string) => void) => void;
+  readonly enforcePolicy?: (
+    objects: readonly DesiredObject[],
+    log: (line: string) => void,
+    hasChangedHosts?: boolean,
+  ) => void;
   /** Resolves once the pods' images are available: an `up` waits for it before it reads objects. @default they are available */
   readonly ready?: Promise<unknown> | undefined;
   /** Receives the outputs of an `up` with changes once all objects are applied, while they become ready. @default none */
@@ -122,6 +128,10 @@ export interface Evaluation {
   /** Undefined while the kubeconfig is known only after `up`. */
   readonly cluster: KubectlTarget | undefined;
 }
+
+/** The host steps that an `up` has run, or that a preview has found to be due. */
+export const changedSteps = ({ steps }: Evaluation): HostStepResult[] =>
+  steps.filter(({ action }) => action !== "same");
 
 /**
  * Runs the stack's program. `up` builds images and runs host steps; `preview` only compares; `down` needs no images, and fails if a host

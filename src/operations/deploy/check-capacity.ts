@@ -56,6 +56,12 @@ export async function checkCapacity(run: DeployRun): Promise<Run> {
   return run;
 }
 
+/** For objects that are rendered already. The hosts are only asked for their sizes if those in the stack file are too small. */
+export async function refuseOversized(run: Run, objects: readonly DesiredObject[]): Promise<void> {
+  const compare = async (source: SizeSource) => (await comparerOf(run.stack, source))?.(objects);
+  if (((await compare("file"))?.problems ?? []).length > 0) reportCapacity(run, await compare("ssh"));
+}
+
 /** Prints the warnings. @throws with the problems, from edition 4 on */
 export function reportCapacity({ stack, log }: Pick<Run, "stack" | "log">, capacity: Capacity | undefined): void {
   const { problems = [], warnings = [], diskWarnings = [] } = capacity ?? {};

@@ -6,7 +6,7 @@ import type { ChangePlan } from "../../engine/planner/changes.ts";
 import { isUnnamed, settingChanges } from "../../engine/planner/failed-jobs.ts";
 import { checkStack } from "../../engine/pulumi-cli/check-stack.ts";
 import { identityOf, keyOf, type KubeObject } from "../../engine/runtime/objects.ts";
-import { evaluate, type Session } from "../../engine/session/session.ts";
+import { changedSteps, evaluate, type Session } from "../../engine/session/session.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import type { Target } from "../../engine/targets.ts";
 import { toolTitles } from "../../plan/delivery/index.ts";
@@ -126,8 +126,7 @@ async function refuseHostSteps(run: Run, name: string): Promise<void> {
   const silent = await skipUnchangedHosts(await chooseSecrets({ ...run, log: () => undefined }), {
     app: { from: "checkout" },
   });
-  const { steps } = await evaluate(await openSession(silent), "preview");
-  if (steps.some(({ action }) => action !== "same"))
+  if (changedSteps(await evaluate(await openSession(silent), "preview")).length > 0)
     throw new Error(
       `the settings of job ${name} have changed, but the hosts differ from the stack file too, or are unreachable; deploy both with npx quorum up, which runs the job again`,
     );

@@ -175,6 +175,7 @@ export async function apply(run: DeployRun, deployment: Deployment): Promise<Dep
       guardingMigrations(run, deployment, (beforeWrite) =>
         engine.up({
           beforeWrite,
+          repairsHosts: caller === "hosts" || caller === "resize",
           mirrorImages: async () => (await import("../images/mirror-images.ts")).mirrorImages(run),
           history: caller === "dev" ? undefined : () => readHistory(run, { needsAll, followsPassword }),
           beforeHostSteps: async () => run.hosts?.beforeSteps(),

@@ -203,6 +203,7 @@ export async function openSession(run: Run, secrets: "required" | "available" = 
     services: serviceNamespaces(config),
     visitors: visitorRequests(config),
     offNodes: run.offNodes,
+    hasNoHostSteps: (config.controlPlane.mode === "existing" || run.offNodes !== undefined) && !hasOwnCode(workspace),
     logIn: config.controlPlane.mode === "kubeadm" && !config.controlPlane.local ? () => logIn(stack) : undefined,
     hidesSecrets: run.hidesSecrets,
     formerSecrets: async (kubectl) =>
@@ -215,9 +216,9 @@ export async function openSession(run: Run, secrets: "required" | "available" = 
     loadsInto: stack.options.loadsInto,
     ownHosts: config.controlPlane.mode === "kubeadm" && config.controlPlane.local,
     pushed: (image) => attachDocuments(image, log),
-    enforcePolicy: (objects, report) => {
+    enforcePolicy: (objects, report, hasChangedHosts) => {
       run.checkObjects?.(objects, report);
-      enforce(evaluatePolicies(config, stack.name, objects), report);
+      enforce(evaluatePolicies(config, stack.name, objects), report, hasChangedHosts);
     },
     log,
   };

@@ -188,6 +188,14 @@ test("up prompts about data loss before it creates anything", async () => {
   expect(asked).toEqual([["uploads"]]);
 });
 
+test("on a terminal, a refusal ends an up before it prompts or creates anything", async () => {
+  const enforcePolicy = (): never => {
+    throw new Error("refused");
+  };
+  const confirm = () => Promise.reject(new Error("prompted"));
+  expect(await failureOf(() => lookAhead({ ...session(), confirm, enforcePolicy }))).toBe("refused");
+});
+
 test("a target that matches nothing fails an up before it creates anything", async () => {
   const targets = [readTarget("ConfigMap/none")];
   expect(await failureOf(() => lookAhead({ ...session(), targets }))).toMatch(/^--target is "ConfigMap\/none"/);
