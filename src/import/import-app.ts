@@ -43,7 +43,7 @@ export interface ImportRequest {
 export async function importApp(given: ImportRequest): Promise<Written> {
   const { stack, source, say } = given;
   const chosen = await load(given);
-  const cluster = { ...given.cluster, ...(await clusterFacts(stack, given.cluster)) };
+  const cluster = { ...given.cluster, ...(await clusterFacts(stack, given.cluster, say)) };
   const { platforms, apart: namespace, hasRegistry = false } = cluster;
   const roomMiB = serviceMemoryMiB(cluster.serversMiB ?? [], cluster.offer !== undefined && !isProduction(stack));
   const stated = { ...chosen, stack, platforms, namespace, hasRegistry, roomMiB };

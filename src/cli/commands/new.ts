@@ -12,6 +12,7 @@ import { readKubeconfig, toolCluster } from "../../local/tool-clusters.ts";
 import { count, withoutKeys } from "../../plan/util/index.ts";
 import { pathFrom } from "../../system/files.ts";
 import { extendedStack, extendStack } from "../environments/extend-stack.ts";
+import { stacksOn, withTakenNamespaces } from "../environments/neighbors.ts";
 import { checkServerOptions, readServers } from "../init/read-servers.ts";
 import { type Options, readOptions, readWords } from "../options/options.ts";
 import { canPrompt, prompt } from "../../system/prompt.ts";
@@ -51,12 +52,13 @@ export async function newStack(argv: string[], findLocal = localCluster, read = 
     sources === undefined
       ? undefined
       : openSource(sources, { root: workspace.root, workingDirectory, shell, envFiles, stack });
+  const cluster = await (options.host === undefined
+    ? selectCluster(stack, options, findLocal)
+    : readServers(stack, options, printLine));
   const written = await importApp({
     stack,
     source,
-    cluster: await (options.host === undefined
-      ? selectCluster(stack, options, findLocal)
-      : readServers(stack, options, printLine)),
+    cluster: await withTakenNamespaces(stack, cluster, stacksOn(cluster)),
     shell,
     profiles: options.profiles,
     services: options.service?.flatMap((names) => listIn(names)) ?? [],

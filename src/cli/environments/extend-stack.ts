@@ -1,15 +1,13 @@
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { stringify } from "yaml";
-import { isLocal } from "../../config/checks.ts";
-import type { Config } from "../../config/parse.ts";
-import { loadStack, Stack, workspace } from "../../engine/stack-file/load-stack.ts";
+import { Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import type { ClusterChoice } from "../../import/stack/cluster-choice.ts";
 import { keepOutOfBuilds } from "../../import/stack/ignore-files.ts";
 import { type localCluster, newLocalCluster } from "../../import/stack/local-cluster.ts";
 import { stackText } from "../../import/stack/stack-file-text.ts";
 import { readKubeconfig } from "../../local/tool-clusters.ts";
-import { attempt, indent, list } from "../../plan/util/index.ts";
+import { indent, list } from "../../plan/util/index.ts";
 import { inspectStack } from "../commands/inspect.ts";
 import { stackNames } from "../options/choose-stack.ts";
 import { type Options, readOptions } from "../options/options.ts";
@@ -17,6 +15,7 @@ import { resolveUserPath } from "../../system/user-path.ts";
 import { printLine } from "../../system/output.ts";
 import { readServersMiB } from "./memory-limits.ts";
 import { type Extension, ownSettings } from "./own-settings.ts";
+import { stacksOn, withTakenNamespaces } from "./neighbors.ts";
 import { stillNeeded } from "./still-needed.ts";
 import { recordFile, stackFile } from "../../config/stack-paths.ts";
 import { offerOf, planOffer } from "../../plan/platform/index.ts";
@@ -65,10 +64,11 @@ export async function extendStack(
     (given.login ?? given.controlPlane) === undefined
       ? { ...given, offer: await findOffer(given) }
       : { ...given, serversMiB: given.login && (await readServersMiB(extended)) };
-  const neighbors = stackNames(workspace.root)
-    .flatMap((name) => attempt(() => loadStack(name)) ?? [])
-    .filter((other) => isOn(cluster, other));
-  const extension: Extension = { stack, cluster, first, neighbors, domains: parseDomains(options.domain ?? []) };
+  const neighbors = stacksOn(cluster);
+  const extension: Extension = {
+    ...{ stack, first, neighbors, domains: parseDomains(options.domain ?? []), say: printLine },
+    cluster: await withTakenNamespaces(stack, cluster, neighbors),
+  };
   const own = ownSettings(extension);
   const [file, base] = [stackFile(workspace, { stack }), basename(first.source.file)];
   const comment = `Stack ${stack} has all settings of ${base}, also later ones, except for these; null removes one.`;
@@ -163,13 +163,4 @@ async function ownCluster(
   ];
   const choice = names.length === 0 ? "a context of your kubeconfig" : `such as ${list(names, "or")}`;
   throw new Error(`--context is not set, but stack ${stack} does not inherit a cluster; add --context NAME, ${choice}`);
-}
-
-function isOn(cluster: ClusterChoice, { controlPlane }: Config): boolean {
-  if (cluster.controlPlane !== undefined) return false;
-  if (controlPlane.mode === "existing") return controlPlane.context === cluster.context;
-  // kubeadm names the context USER@CLUSTER.
-  return isLocal(controlPlane)
-    ? cluster.isLocal === true
-    : cluster.context.split("@").at(-1) === controlPlane.clusterName;
 }

@@ -8,6 +8,7 @@ import type { Config } from "../../config/parse.ts";
 import { readStackFile } from "../../config/stack-file.ts";
 import { withPrefixes } from "../../config/stack-keys.ts";
 import type { StackSource } from "../../engine/stack-file/read-stack.ts";
+import { namespacePrefix } from "../../import/stack/cluster-facts.ts";
 import { labelOf } from "../../import/project/label-names.ts";
 import type { ClusterChoice } from "../../import/stack/cluster-choice.ts";
 import { registryPort } from "../../local/local-registry.ts";
@@ -34,6 +35,8 @@ export interface Extension {
   readonly neighbors: readonly Config[];
   /** The values of `--domain`. @default the hostnames are derived from those of the first stack */
   readonly domains?: readonly Domain[];
+  /** Tells the user of a name that was taken. @default silent */
+  readonly say?: (line: string) => void;
 }
 
 /** The settings in which a new stack differs from the one that it extends. */
@@ -193,8 +196,7 @@ const isShared = (draft: Draft, { first }: Extension, [section = "", ...path]: r
 
 function setNamespaces(draft: Draft, extension: Extension): void {
   const { stack, first } = extension;
-  const { name } = first.source.project;
-  const own = labelOf(name === "quorum" ? stack : `${name}-${stack}`, 52);
+  const own = namespacePrefix(stack, first.source.project.name, extension.cluster, extension.say ?? (() => undefined));
   const rename = (path: readonly string[], to: string | undefined): void => {
     if (isShared(draft, extension, path)) draft.set(path, to);
   };

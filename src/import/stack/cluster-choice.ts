@@ -35,6 +35,8 @@ export interface ClusterChoice {
   readonly platforms?: readonly string[] | undefined;
   /** The memory of each of its servers, in MiB. @default unknown */
   readonly serversMiB?: readonly number[] | undefined;
+  /** The namespaces that other stacks or programs have. @default none */
+  readonly taken?: ReadonlySet<string> | undefined;
   /** Prefix of the namespaces, if the default ones already exist. */
   readonly apart?: string | undefined;
 }

@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import { readProjectFile } from "../../program/project/entry-point.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { kubectl } from "../../local/tool-clusters.ts";
@@ -29,21 +30,35 @@ interface Node {
 export async function clusterFacts(
   stack: string,
   cluster: ClusterChoice,
+  say: (line: string) => void,
 ): Promise<ClusterCapabilities & Pick<ClusterChoice, "apart" | "offer">> {
   if (cluster.controlPlane !== undefined)
     return { platforms: cluster.platforms ?? [machinePlatform], hasPrometheus: false };
-  // Each project has a stack dev, so its name is part of the namespace.
-  const apart = (): string => {
-    const { name } = readProjectFile(workspace);
-    return labelOf(name === "quorum" ? stack : `${String(name)}-${stack}`, 52);
-  };
+  const apart = (): string => namespacePrefix(stack, String(readProjectFile(workspace).name), cluster, say);
   if (cluster.login !== undefined) return { platforms: cluster.platforms ?? [], hasPrometheus: false, apart: apart() };
   const [isShared, capabilities, offer] = await Promise.all([
     hasNamespaces(cluster),
     clusterCapabilities(cluster),
     findOffer(cluster),
   ]);
-  return isShared || offer !== undefined ? { ...capabilities, offer, apart: apart() } : capabilities;
+  const needsPrefix =
+    isShared || offer !== undefined || ["apps", "monitoring"].some((name) => cluster.taken?.has(name));
+  return needsPrefix ? { ...capabilities, offer, apart: apart() } : capabilities;
+}
+
+/** The name of the apps' namespace, with which the others begin. Each project has a stack dev, and two projects can have one name. */
+export function namespacePrefix(
+  stack: string,
+  project: string,
+  { taken }: ClusterChoice,
+  say: (line: string) => void,
+): string {
+  const wanted = labelOf(project === "quorum" ? stack : `${project}-${stack}`, 52);
+  const used = ["", "-monitoring", "-ui", "-registry"].map((role) => wanted + role).find((name) => taken?.has(name));
+  if (used === undefined) return wanted;
+  const free = `${labelOf(wanted, 45)}-${randomBytes(3).toString("hex")}`;
+  say(`the namespace ${used} is taken, so stack ${stack} gets ${free}; to change that, edit quorum:namespaces`);
+  return free;
 }
 
 /** What the owner of a context's cluster runs for tenants; undefined also if it does not respond. */
@@ -75,7 +90,7 @@ async function hasNamespaces(cluster: ClusterChoice): Promise<boolean> {
   return found.trim() !== "";
 }
 
-async function itemsOf<Item>(cluster: ClusterChoice, ...resource: string[]): Promise<readonly Item[]> {
+export async function itemsOf<Item>(cluster: ClusterChoice, ...resource: string[]): Promise<readonly Item[]> {
   const output = await get(cluster, [...resource, "--output=json"]);
   return attempt(() => (parseJson(output, "kubectl's output") as { readonly items?: readonly Item[] }).items) ?? [];
 }
