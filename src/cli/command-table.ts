@@ -492,7 +492,11 @@ export const commands: Readonly<Record<string, Command>> = {
         options: ["from", "key", "dead", "member", "allow-empty-volumes", "existing", "yes"],
         meanings: { from: { value: "survivor|FILE", help: "a surviving member, or an etcd snapshot or archive" } },
       },
-      upgrade: { summary: "upgrade Kubernetes and containerd", arguments: ["VERSION"], options: ["existing", "yes"] },
+      upgrade: {
+        summary: "upgrade Kubernetes, containerd and runc",
+        arguments: ["VERSION"],
+        options: ["existing", "yes"],
+      },
     },
     load: async () => (await import("./commands/control-plane.ts")).controlPlane,
   },

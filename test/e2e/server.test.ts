@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { existingHosts, stopHost } from "../../src/local/hosts.ts";
+import { runcVersion } from "../../src/plan/control-plane/steps/index.ts";
 import { stopAtFirstFailure } from "./support/story.ts";
 import { readStart, succeed } from "./support/quorum.ts";
 import { failedVisits } from "./support/rented/from-router.ts";
@@ -61,6 +62,10 @@ test("init and up take a Compose app to a new server, and HTTPS follows its DNS 
   await visit("/order?[1-50]");
   await expectOrders(50);
   expect(await shop.kubectl("get nodes -o wide")).toContain("containerd://2.");
+  expect((await server.trySsh("runc --version")).stdout).toContain(`runc version ${runcVersion}\n`);
+  // Debian's runc lacks this feature, so it shows which one containerd uses.
+  expect(await shop.kubectl("get nodes -o 'jsonpath={..runtimeHandlers..userNamespaces}'")).toContain("true");
+  expect(output).not.toContain("runc");
 });
 
 test("the kubelet has the users' thresholds and reservations, and watches the server's own disk", async () => {

@@ -48,6 +48,8 @@ test("the pins have their publishers' names", () => {
     /^docker\.io\/istio\/pilot:/,
     /^https:\/\/blob\.istio\.io\/istio-release\/charts\/istiod /,
     /\/windows\/amd64\/kubectl\.exe\.sha256$/,
+    /\/containerd-[\d.]+-linux-arm64\.tar\.gz\.sha256sum$/,
+    /\/runc\/releases\/download\/v[\d.]+\/runc\.arm64$/,
     /\/otelcol-contrib_[\d.]+_linux_arm64\.tar\.gz\.sha256$/,
   ])
     expect(names).toContainEqual(expect.stringMatching(pattern));

@@ -12,6 +12,13 @@ import {
 } from "../../src/local/toolchain/index.ts";
 import { parseReference } from "../../src/oci/reference.ts";
 import { Repository } from "../../src/oci/repository.ts";
+import {
+  containerdArchive,
+  containerdSite,
+  runcChecksums,
+  runcFile,
+  runcSite,
+} from "../../src/plan/control-plane/steps/index.ts";
 import { certManagerChart, metallbChart } from "../../src/plan/enums/index.ts";
 import { harborChart } from "../../src/plan/platform/index.ts";
 import { parseYaml, valueAt } from "../../src/plan/util/index.ts";
@@ -72,6 +79,11 @@ export function allPins(): Pin[] {
         of(name, Object.keys(parts[name].binaries), "linux"),
       ),
       ...["darwin", "windows"].flatMap((os) => clients.flatMap(([name, program]) => of(name, [program], os))),
+      {
+        url: `${containerdSite}/${containerdArchive(arch)}`,
+        checksums: `${containerdSite}/${containerdArchive(arch)}.sha256sum`,
+      },
+      { url: `${runcSite}/${runcFile(arch)}`, checksums: `${runcSite}/${runcChecksums}` },
     ];
   });
   const istio = ["base", "istiod", "cni", "gateway"].map((name) => ({

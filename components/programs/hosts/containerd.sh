@@ -1,6 +1,5 @@
 # shellcheck shell=dash disable=SC2050
-## Functions that put a release of containerd in the place of the distribution's. That package stays, for its systemd unit and its runc:
-## Ubuntu's AppArmor profile of runc goes by its path, and without that profile a container's processes cannot signal each other.
+## Functions that put a release of containerd in the place of the distribution's. That package stays, for its systemd unit.
 containerd_version() { containerd --version | awk '{ sub(/^v/, "", $3); sub(/[^0-9.].*/, "", $3); print $3 }'; }
 keep_containerd() { echo "warning: @host@ keeps containerd $(containerd_version) instead of @version@, as $1" >&2; }
 ## Whether quorum has installed this host's containerd, and has a newer one.
@@ -16,7 +15,7 @@ stage_containerd() {
   url=@url@
   mkdir -p @folder@
   if [ @downloads@ = true ]; then
-    (use_proxy; curl -fsSL --fail-early --retry 3 --connect-timeout 15 --speed-time 60 -o "$archive.sha256sum" "$url.sha256sum" -o "$archive" "$url") ||
+    download "$archive.sha256sum" "$url.sha256sum" "$archive" "$url" ||
       { keep_containerd "it cannot download $url; allow that, or set quorum:controlPlane.binaries, and run '@upgrade@'"; return; }
   elif [ ! -e "$archive" ]; then
     keep_containerd "quorum:controlPlane.binaries lacks it; put $url and its .sha256sum into that directory, and run '@upgrade@'"

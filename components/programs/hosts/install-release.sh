@@ -6,7 +6,7 @@ for program in @programs@; do
   [ ! -x "$file" ] || continue
   if [ @downloads@ = true ]; then
     url=https://dl.k8s.io/release/v@version@/bin/linux/$(dpkg --print-architecture)/$program
-    (use_proxy; curl -fsSL --fail-early --retry 3 --connect-timeout 15 --speed-time 60 -o "$file.sha256" "$url.sha256" -o "$file.unverified" "$url") ||
+    download "$file.sha256" "$url.sha256" "$file.unverified" "$url" ||
       fail "@host@ cannot download $url; check quorum:controlPlane.kubernetesVersion and the host's internet access, or set quorum:controlPlane.binaries to a directory with the files"
   fi
   [ -e "$file.unverified" ] || fail "quorum:controlPlane.binaries is set, but $program @version@ is not on @host@ yet; run 'npx quorum up', which copies it"

@@ -1,10 +1,11 @@
 #!/bin/sh
-# shellcheck disable=SC2154
+# shellcheck disable=SC2050,SC2154
 ## Runs every minute on each node. It reports what is due in an annotation of the node, which needs neither SSH nor Prometheus to be read.
 set -u
 ballast_from=@ballastFromMiB@ full_percent=@fullPercent@
 [ -e /etc/kubernetes/kubelet.conf ] || exit 0
 @diskFunctions@
+@escapeFunctions@
 needs_restart() {
 @needsRestart@
 }
@@ -36,11 +37,14 @@ delete_evicted() {
 
 ## Measuring volumes and asking a package manager are expensive, so they happen once an hour, and after a visible change.
 report() {
-  state="$(date +%H) $percent $(ls /var/run/reboot-required 2>/dev/null)"
+  ## Another installer's runc may have the fixes under an old version number.
+  runc=$([ @installs@ = true ] && [ -e @marker@ ] && vulnerable_runc)
+  state="$(date +%H) $percent $runc $(ls /var/run/reboot-required 2>/dev/null)"
   [ "$state" != "$(cat /run/quorum-watch/reported 2>/dev/null)" ] || return 0
   fields='"format":1'
   [ "$percent" -lt "$full_percent" ] || fields="$fields,\"disk\":$(describe_disk)"
   [ -z "$(needs_restart)" ] || fields="$fields,\"outdatedBoot\":\"$(cat /proc/sys/kernel/random/boot_id)\""
+  [ -z "$runc" ] || fields="$fields,\"vulnerableRunc\":{\"version\":\"$runc\",\"needsPackage\":$(needs_packaged_runc && echo true || echo false)}"
   kubectl_as kubelet annotate node @host@ --overwrite "@annotation@={$fields}" >/dev/null && echo "$state" >/run/quorum-watch/reported
 }
 

@@ -160,6 +160,7 @@ export class HostStepProvider {
       }),
     );
     const { stdout } = result;
+    for (const warning of result.stderr.match(/^warning: .*/gm) ?? []) this.#settings.log(warning);
     if (result.code !== 0) {
       reportTask({ name, state: "failed", text: `step ${resource.name}` });
       const output = lastLines(hidesStdout(resource) ? result.stderr : `${stdout}\n${result.stderr}`, 20);

@@ -24,6 +24,8 @@ export interface ToolchainPart {
   /** Binary name → package. */
   readonly binaries: Record<string, string>;
   readonly tags?: string;
+  /** Whether it has C code, and so needs a C compiler and the headers of its libraries. @default false */
+  readonly usesCgo?: boolean;
   /** conda-forge's packages of its binaries, which are used if the project has no release for this machine. */
   readonly packages?: readonly string[];
   /** Linker flags that set the binary's version. */
@@ -454,6 +456,15 @@ export const parts = {
     ),
     tags: "no_devmapper,no_tracing,no_zfs,urfave_cli_no_docs",
     versionFlags: (version) => `-X github.com/containerd/containerd/v2/version.Version=${version}`,
+  },
+  // The same for runc's release, which is also linked statically.
+  runc: {
+    module: "github.com/opencontainers/runc",
+    held: "hosts get this release; change runcVersion with it",
+    binaries: { runc: "github.com/opencontainers/runc" },
+    tags: "seccomp,urfave_cli_no_docs,netgo,osusergo",
+    usesCgo: true,
+    versionFlags: () => "-linkmode external -extldflags -static",
   },
   // An ACME server for tests.
   pebble: {

@@ -234,7 +234,7 @@ async function buildPart(name: ToolchainPartName, work: string, report: Log): Pr
   );
   try {
     // Less frequent garbage collection in the Go tools saves a tenth of the compiler's work.
-    const environment = { CGO_ENABLED: "0", GOFLAGS: "-mod=readonly -trimpath", GOGC: "400" };
+    const environment = { CGO_ENABLED: part.usesCgo ? "1" : "0", GOFLAGS: "-mod=readonly -trimpath", GOGC: "400" };
     const cwd = partDirectory(name);
     const logFile = join(ensureDir(join(cacheDir, "logs")), `${name}.log`);
     writeFileSync(logFile, "");

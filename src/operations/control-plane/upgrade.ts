@@ -1,7 +1,7 @@
 import { list, refuse } from "../../plan/util/index.ts";
 import type { HostFindings } from "../../plan/control-plane/members/index.ts";
 import {
-  containerdOperation,
+  runtimeOperation,
   upgradeCheckScript,
   upgradeOf,
   upgradeOperation,
@@ -14,7 +14,7 @@ import { queryHosts } from "../hosts/run-operation.ts";
 import { printLine } from "../../system/output.ts";
 import { executeOperation, type OperationContext } from "./operation-context.ts";
 
-/** `control-plane upgrade`: upgrades to the version in the stack file, and to the containerd of this version of quorum. */
+/** `control-plane upgrade`: upgrades to the version in the stack file, and to the containerd and runc of this version of quorum. */
 export async function upgrade(context: OperationContext, version: string): Promise<void> {
   const { plan, settings, steps } = context;
   const { controlPlane } = settings;
@@ -32,12 +32,14 @@ export async function upgrade(context: OperationContext, version: string): Promi
     findings = await checkHosts(true);
   }
   const checks = await onAllHosts(settings, plan, (host) => upgradeCheckScript(steps, host, !context.options.show));
-  const outdated = new Map(
-    checks.flatMap(({ host, stdout }) =>
-      [...stdout.matchAll(/^containerd (.+)$/gm)].map(([, from = ""]) => [host, from]),
-    ),
-  );
-  if (outdated.size > 0) await executeOperation(containerdOperation(steps, outdated), context);
+  for (const program of ["containerd", "runc"] as const) {
+    const outdated = new Map(
+      checks.flatMap(({ host, stdout }) =>
+        [...stdout.matchAll(new RegExp(`^${program} (.+)$`, "gm"))].map(([, from = ""]) => [host, from]),
+      ),
+    );
+    if (outdated.size > 0) await executeOperation(runtimeOperation(steps, outdated, program), context);
+  }
   const isCurrent =
     checks.some(({ stdout }) => stdout.includes(`applied ${version}\n`)) &&
     findings.every(({ versions: { kubelet, apiServer = version } }) => kubelet === version && apiServer === version);

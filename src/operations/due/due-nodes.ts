@@ -6,7 +6,7 @@ import { diskText, outdatedKubernetes, readHostReport } from "../../plan/due/ind
 import { list, valueAt } from "../../plan/util/index.ts";
 
 /**
- * What is due on a stack's own nodes: a line for each full disk, one for reboots, and one for an outdated Kubernetes. The last two only
+ * What is due on a stack's own nodes: a line for each full disk, one for reboots, and those for an outdated runc or Kubernetes. All but the first only
  * concern servers, which are recognized by their report.
  */
 export function dueOnNodes(nodes: readonly KubeObject[], stack: string, now: number = Date.now()): string[] {
@@ -21,8 +21,25 @@ export function dueOnNodes(nodes: readonly KubeObject[], stack: string, now: num
     ...(reboots.length === 0
       ? []
       : [`updates on ${list(reboots)} need a reboot; run npx quorum control-plane restart --needed --stack ${stack}`]),
+    ...vulnerableRunc(servers, versions, stack),
     ...outdatedKubernetes(versions, shippedKubernetes(), stack, now),
   ];
+}
+
+/** @param versions of the kubelets; an upgrade to the version that the cluster runs changes only the container runtime */
+function vulnerableRunc(servers: readonly KubeObject[], versions: readonly string[], stack: string): string[] {
+  const newest = versions.toSorted((a, b) => a.localeCompare(b, "en", { numeric: true })).at(-1);
+  const reports = servers.flatMap((node) => {
+    const runc = readHostReport(node)?.vulnerableRunc;
+    return runc === undefined ? [] : [{ ...runc, name: node.metadata.name }];
+  });
+  return [...Map.groupBy(reports, ({ needsPackage }) => needsPackage)].map(([needsPackage, hosts]) => {
+    const fix = needsPackage
+      ? "run apt-get update && apt-get install runc there"
+      : `run npx quorum control-plane upgrade ${newest} --stack ${stack}`;
+    const programs = list(hosts.map(({ name, version }) => `runc ${version} on ${name}`));
+    return `a hostile image can escape from ${programs}; ${fix}`;
+  });
 }
 
 function fullDisk(node: KubeObject, stack: string): string[] {

@@ -4,15 +4,23 @@ import type { Config } from "../../config/parse.ts";
 import { defaultsOf } from "../../config/schema/editions.ts";
 import { sendFile } from "../../engine/hosts/host-files.ts";
 import { Ssh, SshLoginError } from "../../engine/hosts/ssh.ts";
-import { type ControlPlanePlan, hostDirectory, type PlannedHost } from "../../plan/control-plane/layout/index.ts";
+import {
+  type ControlPlanePlan,
+  hostDirectory,
+  installMarker,
+  type PlannedHost,
+} from "../../plan/control-plane/layout/index.ts";
 import { releaseDirectory } from "../../plan/control-plane/members/index.ts";
 import {
   containerdArchive,
   containerdDirectory,
   hostBinaries,
   type HostNeeds,
-  installMarker,
   preflightScript,
+  runcChecksums,
+  runcDirectory,
+  runcFile,
+  runcVersion,
   stageReleaseScript,
 } from "../../plan/control-plane/steps/index.ts";
 import { lines, oneProblem, refuse } from "../../plan/util/index.ts";
@@ -74,6 +82,7 @@ export async function copyBinaries(settings: OperationSettings, plan: Hosts): Pr
       `[ -e ${installMarker} ] || [ ! -e ${hostDirectory}/cluster ] || exit 0`,
       `for name in ${hostBinaries.join(" ")}; do [ -x ${directory}/$name ] || echo "$(dpkg --print-architecture) $name"; done`,
       `[ -d ${containerdDirectory}/bin ] || [ -e ${containerdDirectory}/${containerdArchive("*")} ] || echo "containerd for $(dpkg --print-architecture)"`,
+      `[ -x ${runcDirectory}/runc ] || [ -e ${runcDirectory}/${runcFile("$(dpkg --print-architecture)")} ] || echo "runc for $(dpkg --print-architecture)"`,
     ),
   );
   const copies = lacking.flatMap(({ host, stdout }) =>
@@ -85,19 +94,23 @@ export async function copyBinaries(settings: OperationSettings, plan: Hosts): Pr
       ];
     }),
   );
-  for (const { host, stdout } of lacking) {
-    const [, arch = ""] = /^containerd for (\w+)$/m.exec(stdout) ?? [];
-    const archive = containerdArchive(arch);
-    // The archive comes last, so a host that has it also has its checksum.
-    const files = [`${archive}.sha256sum`, archive].map((name) => ({
-      host,
-      arch,
-      file: resolve(workspace.root, binaries, name),
-      to: `${containerdDirectory}/${name}`,
-    }));
-    // Without them, a host keeps the distribution's containerd, and says so.
-    if (files.every(({ file }) => existsSync(file))) copies.push(...files);
-  }
+  for (const { host, stdout } of lacking)
+    for (const [, program, arch = ""] of stdout.matchAll(/^(containerd|runc) for (\w+)$/gm)) {
+      const archive = containerdArchive(arch);
+      // The checksum comes first, so a host that has the release also has that.
+      const [from, to, names] =
+        program === "runc"
+          ? [`runc-${runcVersion}`, runcDirectory, [runcChecksums, runcFile(arch)]]
+          : [".", containerdDirectory, [`${archive}.sha256sum`, archive]];
+      const files = names.map((name) => ({
+        host,
+        arch,
+        file: resolve(workspace.root, binaries, from, name),
+        to: `${to}/${name}`,
+      }));
+      // Without them, a host keeps the distribution's program, and says so.
+      if (files.every(({ file }) => existsSync(file))) copies.push(...files);
+    }
   const absent = copies.find(({ file }) => !existsSync(file));
   if (absent !== undefined)
     refuse(

@@ -21,6 +21,8 @@ export interface HostReport {
   readonly disk?: DiskUsage;
   /** Set if installed updates need a reboot. It is the ID of the current boot, so it is void as soon as the node has another. */
   readonly outdatedBoot?: string;
+  /** Set if its runc has published container escapes. Only the distribution's package can replace that of Ubuntu. */
+  readonly vulnerableRunc?: { readonly version: string; readonly needsPackage: boolean };
 }
 
 /** @returns undefined for a node that is not a server of quorum, or whose report has another format */

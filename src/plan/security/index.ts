@@ -17,7 +17,7 @@ export {
 } from "./namespaces.ts";
 export { podSecurityProblems } from "./pod-security-checks.ts";
 export { agentResources, type ContainerRange, needOf, type Quantities, type Quota, type QuotaInputs } from "./quota.ts";
-export { hasUserNamespaces, rootProblems, rootWorkloads, type RuntimeNode } from "./root-users.ts";
+export { hasUserNamespaces, lacksMappedTmpfs, rootProblems, rootWorkloads, type RuntimeNode } from "./root-users.ts";
 export { securityProblems } from "./security-checks.ts";
 export { admits, planSecurity, exemptsTenants, remoteDenials } from "./security.ts";
 export { type PodSource, refusedPodsWarning } from "./refused-pods.ts";

@@ -6,6 +6,7 @@ import { workloadEntries } from "../workloads/index.ts";
 export interface RuntimeNode {
   readonly metadata: { readonly name: string };
   readonly status?: {
+    readonly nodeInfo?: { readonly kernelVersion?: string };
     /** The handler without a name is the default. */
     readonly runtimeHandlers?: readonly {
       readonly name?: string;
@@ -30,6 +31,12 @@ export function rootWorkloads(sections: { readonly services?: Users; readonly jo
 export const hasUserNamespaces = ({ status }: RuntimeNode): boolean =>
   (status?.runtimeHandlers ?? []).some(({ name = "", features }) => name === "" && features?.userNamespaces === true);
 
+/** Whether a node's Linux is older than 6.3, which first maps user IDs on tmpfs. containerd reports user namespaces regardless. */
+export function lacksMappedTmpfs({ status }: RuntimeNode): boolean {
+  const [version] = /^\d+\.\d+/.exec(status?.nodeInfo?.kernelVersion ?? "") ?? [];
+  return version !== undefined && version.localeCompare("6.3", "en", { numeric: true }) < 0;
+}
+
 /**
  * Problems for such services or jobs if no node can start them.
  *
@@ -40,8 +47,8 @@ export function rootProblems(keys: readonly string[], nodes: readonly RuntimeNod
   return keys.map((key) =>
     problemAt(`${key}.user`, {
       value: "root",
-      rule: "no node of the cluster has user namespaces, which require containerd 2.0 and Linux 6.3",
-      fix: "add podSecurity: baseline, which makes it root on the node too, or set another user ID",
+      rule: "no node of the cluster has user namespaces, which require containerd 2.0, runc 1.2 and Linux 6.3",
+      fix: "upgrade these (docs/guides/server-upkeep.md#runc), add podSecurity: baseline, which makes it root on the node too, or set another user ID",
     }),
   );
 }

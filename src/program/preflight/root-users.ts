@@ -1,6 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { list, refuse } from "../../plan/util/index.ts";
-import { hasUserNamespaces, rootProblems, rootWorkloads, type RuntimeNode } from "../../plan/security/index.ts";
+import {
+  hasUserNamespaces,
+  lacksMappedTmpfs,
+  rootProblems,
+  rootWorkloads,
+  type RuntimeNode,
+} from "../../plan/security/index.ts";
 import { readAll, withCluster } from "../cluster/cluster-reads.ts";
 import type { StackContext } from "../context.ts";
 import { knownCluster } from "../known-value.ts";
@@ -29,5 +35,10 @@ export async function checkRootUsers({ config, access }: StackContext): Promise<
   if (without.length > 0)
     void pulumi.log.warn(
       `${list(keys)} cannot start on ${list(without)}, as user: root needs user namespaces; select other nodes with placement.nodeSelector, or set podSecurity: baseline`,
+    );
+  const old = nodes.filter((node) => hasUserNamespaces(node) && lacksMappedTmpfs(node));
+  if (old.length > 0)
+    void pulumi.log.warn(
+      `${list(keys)} may not start on ${list(old.map(({ metadata }) => metadata.name))}, as user: root needs Linux 6.3 to mount secrets, tokens and volumes in memory; upgrade the kernel, or set podSecurity: baseline`,
     );
 }

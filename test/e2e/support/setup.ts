@@ -60,7 +60,9 @@ export async function prepare(): Promise<void> {
       .then(() => ensureLayers(images, log))
       .then(fetchForChecks)
       .then(serverImage)
-      .then(packageArchive),
+      .then(packageArchive)
+      // Only this build needs packages: a C compiler and headers.
+      .then(() => ensureParts(["runc"], log)),
     ensureParts([...parts], log),
   ]);
 }

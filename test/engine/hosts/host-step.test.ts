@@ -50,6 +50,13 @@ const stdout = async (steps: HostStepProvider, resource: Registration) =>
   (await steps.make(resource)).outputs["stdout"];
 
 describe("a host step", () => {
+  test("shows its warnings, and none of its other messages", async () => {
+    host();
+    const { steps, said } = maker(temporaryWorkspace());
+    await steps.make(step("first", { create: "echo noise >&2; echo 'warning: a keeps runc' >&2" }));
+    expect(said.filter((line) => /^(warning|noise)/.test(line))).toEqual(["warning: a keeps runc"]);
+  });
+
   test("runs once; later its output comes from the host's cache, with one connection for all steps", async () => {
     const workspace = temporaryWorkspace();
     const { directory, calls } = host();

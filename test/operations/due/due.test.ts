@@ -35,6 +35,18 @@ it.each([
   ["a new kernel", node({ outdatedBoot: "boot-2" }), [expect.stringContaining("restart --needed --stack shop")]],
   ["a server that has just rebooted", node({ outdatedBoot: "boot-1" }), []],
   ["an old server", node({}, "False", "v1.34.3"), [expect.stringContaining(`quorum's ${shipped.slice(1)};`)]],
+  [
+    "a runc with escapes",
+    node({ vulnerableRunc: { version: "1.1.5", needsPackage: false } }),
+    [
+      `a hostile image can escape from runc 1.1.5 on a; run npx quorum control-plane upgrade ${shipped.slice(1)} --stack shop`,
+    ],
+  ],
+  [
+    "such a runc on Ubuntu",
+    node({ vulnerableRunc: { version: "1.3.0", needsPackage: true } }),
+    [expect.stringContaining("apt-get install runc there")],
+  ],
   ["an old local host", node(undefined, "False", "v1.34.3"), []],
   ["a report of a later quorum", node({ format: 2, disk: 1 }), []],
 ])("what is due for %s", (_, given, expected) => {

@@ -1,19 +1,19 @@
 import { execFileSync } from "node:child_process";
 import { rmSync } from "node:fs";
-import { beforeEach, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import { planControlPlane } from "../../../src/plan/control-plane/index.ts";
 import type { KubeadmSettings } from "../../../src/plan/control-plane/layout/index.ts";
-import {
-  containerdOperation,
-  upgradeCheckScript,
-} from "../../../src/plan/control-plane/operations/upgrade-containerd.ts";
+import { runtimeOperation, upgradeCheckScript } from "../../../src/plan/control-plane/operations/upgrade-containerd.ts";
 import {
   containerdArchive,
   containerdDirectory,
   containerdVersion,
+  runcDirectory,
+  runcVersion,
 } from "../../../src/plan/control-plane/steps/index.ts";
 import { installLines, stageReleaseScript } from "../../../src/plan/control-plane/steps/install.ts";
 import { lines, prelude } from "../../../src/plan/util/index.ts";
+import { partVersion } from "../../../src/local/toolchain/index.ts";
 import { FakeHost } from "./fake-host.ts";
 import { settings } from "./settings.ts";
 
@@ -57,7 +57,7 @@ beforeEach(() => {
 /** The output with its warnings. The fake host has neither /usr/local nor /opt. */
 function run(script: string): string {
   const redirected = script.replaceAll("/usr/local/", "/var/local/").replaceAll("/opt/", "/var/opt/");
-  return host.run(`PATH=/var/local/bin:$PATH; (\n${redirected}\n) 2>&1; echo "exit $?"`);
+  return host.run(`PATH=/var/local/sbin:/var/local/bin:$PATH; (\n${redirected}\n) 2>&1; echo "exit $?"`);
 }
 
 function stack(more: Partial<KubeadmSettings> = {}) {
@@ -72,7 +72,8 @@ function stack(more: Partial<KubeadmSettings> = {}) {
     up: () => run(lines(prelude, ...installLines(context, worker, false))),
     stage: () => run(stageReleaseScript(own, worker)),
     check: (isStaged = true) => run(upgradeCheckScript(context, worker, isStaged)),
-    replace: () => run(containerdOperation(context, new Map([["w", "1.6.20"]])).steps[0]?.script ?? ""),
+    replace: (program: "containerd" | "runc" = "containerd") =>
+      run(runtimeOperation(context, new Map([["w", "1.6.20"]]), program).steps[0]?.script ?? ""),
   };
 }
 
@@ -136,6 +137,106 @@ test("a newer containerd stays, and so does that of another installer", () => {
   rmSync(`${host.root}/var/lib/quorum/installed`);
   expect(stack().check(false)).toBe("exit 0\n");
   expect(stack(next).check(false)).toContain("needs containerd 2 or later");
+});
+
+describe("runc", () => {
+  const packageRunc = (packaged: string): void =>
+    host.program("runc", `echo "runc version ${packaged}"; echo "spec: 1.0.2"`);
+  const runc = (): string | undefined => /version (\S+)/.exec(run("runc --version"))?.[1];
+  const publish = (script: string): void => {
+    host.write("site/runc.amd64", `#!/bin/sh\n${script}`);
+    host.write("site/runc.arm64", "another");
+    const sums = execFileSync("sha256sum", ["runc.arm64", "runc.amd64"], {
+      cwd: `${host.root}/site`,
+      encoding: "utf8",
+    });
+    host.write(
+      "site/runc.sha256sum",
+      `-----BEGIN PGP SIGNED MESSAGE-----\nHash: SHA256\n\n${sums}-----BEGIN PGP SIGNATURE-----\n`,
+    );
+  };
+  beforeEach(() => {
+    host.containerd(`module v${containerdVersion}`, true);
+    packageRunc("1.1.5+ds1");
+    publish(`echo runc version ${runcVersion}`);
+  });
+
+  test("of the test servers is the one that hosts download", () => expect(partVersion("runc")).toBe(`v${runcVersion}`));
+
+  test.each([
+    "1.0.3",
+    "1.1.5+ds1",
+    "1.1.15+ds1",
+    "1.2.0-rc.1",
+    "1.2.7",
+    "1.3.0",
+    "1.3.2+ds1",
+    "1.4.0-rc.2",
+    "1.4.0~rc1",
+  ])("%s is replaced on a new host", (packaged) => {
+    packageRunc(packaged);
+    expect([stack().up(), runc()]).toEqual([expect.stringMatching(/^(?!.*warning).*exit 0/s), runcVersion]);
+  });
+
+  test.each(["1.2.8", "1.2.10", "1.3.3+ds1", "1.3.10", "1.4.0-rc.3", "1.4.0", "1.10.0"])("%s stays", (packaged) => {
+    packageRunc(packaged);
+    expect([stack().up(), runc(), host.calls("curl")]).toEqual([expect.not.stringContaining("runc"), packaged, []]);
+  });
+
+  test("of a host in the cluster is replaced only by an upgrade, and only once", () => {
+    host.write("etc/kubernetes/kubelet.conf", "");
+    const { up, stage, check, replace } = stack();
+    up();
+    expect([check(false), stage(), check()]).toEqual(["runc 1.1.5\nexit 0\n", "exit 0\n", "runc 1.1.5\nexit 0\n"]);
+    expect([runc(), host.calls("systemctl restart")]).toEqual(["1.1.5+ds1", []]);
+    expect([replace("runc"), runc(), check()]).toEqual(["exit 0\n", runcVersion, "exit 0\n"]);
+    expect(host.calls("systemctl restart")).toEqual(["systemctl restart containerd"]);
+  });
+
+  test("of an earlier quorum is replaced too", () => {
+    const earlier = runcDirectory.replace(runcVersion, "1.4.3");
+    run(
+      `mkdir -p ${earlier} /usr/local/sbin; cp $(command -v runc) ${earlier}/runc; ln -s ${earlier}/runc /usr/local/sbin/`,
+    );
+    expect(stack().check(false)).toBe("runc 1.4.3\nexit 0\n");
+  });
+
+  test.each<[string, () => unknown, Partial<KubeadmSettings>]>([
+    ["Ubuntu's AppArmor profile", () => host.write("etc/os-release", "ID=ubuntu\nID_LIKE=debian\n"), {}],
+    ["it cannot download https://github.com/", () => rmSync(`${host.root}/site/runc.amd64`), {}],
+    ["quorum:controlPlane.binaries lacks it", () => undefined, { binaries: "vendor" }],
+    [`${runcVersion} does not run there`, () => publish("exit 1"), {}],
+    [".*/sbin/runc is your own", () => run("mkdir /usr/local/sbin; cp $(command -v runc) /usr/local/sbin/"), {}],
+  ])("stays with a warning, as %s", (reason, arrange, more) => {
+    arrange();
+    const { up, stage, check } = stack(more);
+    const warning = new RegExp(
+      `^warning: w keeps runc 1.1.5, from which a hostile image can escape, as ${reason}.*\nexit 0`,
+      "m",
+    );
+    expect([up(), stage() + check()]).toEqual([expect.stringMatching(warning), expect.stringMatching(warning)]);
+    expect([runc(), check()]).toEqual(["1.1.5+ds1", expect.not.stringMatching(/^runc/m)]);
+  });
+
+  test("from binaries needs no download", () => {
+    run(`mkdir -p ${runcDirectory}; cp ${host.root}/site/runc.* ${runcDirectory}`);
+    stack({ binaries: "vendor" }).up();
+    expect([runc(), host.calls("curl")]).toEqual([runcVersion, []]);
+  });
+
+  test.each(["damaged", "another"])("is refused if its file has the content %s", (content) => {
+    host.write("site/runc.amd64", content);
+    expect([stack().up(), runc()]).toEqual([
+      expect.stringMatching(/does not match its checksum.*\nexit 1/),
+      "1.1.5+ds1",
+    ]);
+  });
+
+  test("of the distribution returns if containerd does not start", () => {
+    stack().stage();
+    host.program("ctr", "");
+    expect([stack().replace("runc"), runc()]).toEqual([expect.stringMatching(/does not start.*\nexit 1/), "1.1.5+ds1"]);
+  });
 });
 
 test("security updates follow their key, use the proxy, and never reboot", () => {

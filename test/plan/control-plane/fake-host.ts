@@ -33,6 +33,7 @@ export class FakeHost {
     this.program("systemctl", "");
     this.program("timeout", "exit 1");
     this.program("kubectl", "");
+    this.program("runc", "echo runc version 1.3.3");
     this.containerd("github.com/containerd/containerd/v2 v2.1.4 75cb2b7193e4e490e9fbdc236c0e811ccaba3376", true);
     this.write("proc/mounts", "cgroup2 /sys/fs/cgroup cgroup2 rw,nosuid,nodev,noexec,relatime 0 0\n");
     this.write("proc/swaps", "Filename Type Size Used Priority\n");

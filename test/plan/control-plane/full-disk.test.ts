@@ -115,6 +115,25 @@ describe("the timer", () => {
     expect(reports()).toMatchObject([{ disk: { percent: 91, sizeMiB: 40_000, volumes } }]);
   });
 
+  it("reports a runc with escapes until it is replaced, if quorum has installed the host", () => {
+    const server = new Server();
+    const reports = (): unknown[] => server.tick().map((call) => JSON.parse(call.replace(/.*?=/, "")).vulnerableRunc);
+    const installRunc = (version: string): void => server.program("runc", `echo runc version ${version}`);
+    server.prepare(settings({ install: true }));
+    // This machine may have a runc in that directory.
+    const script = "etc/kubernetes/quorum/watch-host.sh";
+    server.write(script, server.read(script).replace("/usr/local/sbin:", ""));
+    installRunc("1.1.5+ds1");
+    expect(reports()).toEqual([undefined]);
+    server.write("var/lib/quorum/installed", "");
+    expect(reports()).toEqual([{ version: "1.1.5", needsPackage: false }]);
+    server.write("etc/os-release", "ID=ubuntu\n");
+    installRunc("1.3.0-0ubuntu2~24.04.1");
+    expect(reports()).toEqual([{ version: "1.3.0", needsPackage: true }]);
+    installRunc("1.3.3-0ubuntu1~24.04.2");
+    expect(reports()).toEqual([undefined]);
+  });
+
   it("deletes rejected pods at once, evicted ones after the pressure, and none that ended for another reason", () => {
     const server = new Server();
     server.write(

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { rootProblems, rootWorkloads } from "../../../src/plan/security/root-users.ts";
+import { lacksMappedTmpfs, rootProblems, rootWorkloads } from "../../../src/plan/security/root-users.ts";
 
 const node = (name: string, userNamespaces?: boolean) => ({
   metadata: { name },
@@ -30,4 +30,11 @@ it("a root process needs a node with user namespaces, unless it runs as the host
   expect(rootProblems(keys, [node("a"), node("b", true)])).toEqual([]);
   // No permission to list nodes.
   expect(rootProblems(keys, [])).toEqual([]);
+});
+
+it("Debian 12's kernel cannot map the users of a secret's files", () => {
+  const kernels = ["6.1.0-37-amd64", "5.15.0", "6.3.0", "6.12.43+deb13-amd64", "7.0.1", ""];
+  const lacks = (kernelVersion: string): boolean =>
+    lacksMappedTmpfs({ ...node("a"), status: { nodeInfo: { kernelVersion } } });
+  expect(kernels.filter(lacks)).toEqual(["6.1.0-37-amd64", "5.15.0"]);
 });

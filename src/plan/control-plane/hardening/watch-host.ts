@@ -1,18 +1,21 @@
 import { fullPercent, reportAnnotation } from "../../due/index.ts";
 import { lines, putFile, shellText } from "../../util/index.ts";
-import { hostDirectory, type KubeadmSettings, type PlannedHost } from "../layout/index.ts";
+import { hostDirectory, installMarker, type KubeadmSettings, type PlannedHost } from "../layout/index.ts";
 import { ballast, reserveGiB, reservePatch } from "./disk-reserve.ts";
 
 export const watchUnit = "quorum-watch";
 const script = `${hostDirectory}/watch-host.sh`;
 
 /** Lines that install the timer with which a node reports what is due. On a single server, it also keeps the ballast and deletes evicted pods. */
-export function watchHostLines({ local }: KubeadmSettings, { name: host, role }: PlannedHost): string[] {
+export function watchHostLines({ local, install }: KubeadmSettings, { name: host, role }: PlannedHost): string[] {
   if (local || role === "etcd") return [];
   const text = shellText("hosts/watch-host.sh", {
     host,
     diskFunctions: shellText("hosts/disk.sh", { host }),
     needsRestart: shellText("hosts/needs-restart.sh"),
+    escapeFunctions: shellText("hosts/runc-escapes.sh"),
+    installs: String(install === true),
+    marker: installMarker,
     annotation: reportAnnotation,
     fullPercent,
     reservePatch,

@@ -18,3 +18,5 @@ export const pki = "/etc/kubernetes/pki";
 export const sealCertificate = `${hostDirectory}/seal.crt`;
 /** Private key for sealed tickets. Members keep it, as later tickets bring new keys of the cluster. */
 export const sealKey = `${hostDirectory}/seal.key`;
+/** Exists on a host whose container runtime and Kubernetes binaries quorum has installed. */
+export const installMarker = "/var/lib/quorum/installed";

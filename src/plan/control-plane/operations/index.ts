@@ -33,6 +33,6 @@ export { isJoining, machinesOf, missingDirectoriesScript, replaceOperation, repl
 export { hasRestarted, needsRestartScript, type Restart, restartOperation, restartProblems } from "./restart.ts";
 export { upgradeProblems, versionProblems } from "./upgrade-checks.ts";
 export { moveOperation, moveProblems, previousAddress } from "./move.ts";
-export { containerdOperation, upgradeCheckScript } from "./upgrade-containerd.ts";
+export { runtimeOperation, upgradeCheckScript } from "./upgrade-containerd.ts";
 export { upgradeOf, upgradeOperation, upgradeOutline } from "./upgrade.ts";
 export { kubeletProbe } from "./leave-scripts.ts";

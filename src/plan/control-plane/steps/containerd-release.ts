@@ -12,3 +12,5 @@ export const containerdDirectory = `${containerdReleases}/v${containerdVersion}`
 /** The file name of the release's archive. Its checksum is in a file with the further suffix `.sha256sum`. */
 export const containerdArchive = (architecture: string): string =>
   `containerd-${containerdVersion}-linux-${architecture}.tar.gz`;
+
+export const containerdSite = `https://github.com/containerd/containerd/releases/download/v${containerdVersion}`;

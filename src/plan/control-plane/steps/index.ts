@@ -4,10 +4,11 @@ export { hostScripts, kubeconfigStep, stepsOf } from "./host-scripts.ts";
 export { networkScript, nodeScript } from "./host-steps.ts";
 export { certificatesScript, factsOf, initScript } from "./init-step.ts";
 export { shownSteps } from "./step-order.ts";
-export { containerdArchive, containerdDirectory, containerdVersion } from "./containerd-release.ts";
+export { containerdArchive, containerdDirectory, containerdSite, containerdVersion } from "./containerd-release.ts";
+export { runcChecksums, runcDirectory, runcFile, runcSite, runcVersion } from "./runc-release.ts";
 export { machineLines } from "./machine-checks.ts";
 export { cgroupLines } from "./newcomer-checks.ts";
-export { containerdFunctions, hostBinaries, installMarker, stageReleaseScript } from "./install.ts";
+export { hostBinaries, runtimeFunctions, stageReleaseScript } from "./install.ts";
 export { type HostNeeds, pluginCheckLines, preflightScript } from "./preflight.ts";
 export { firewallScript, removeFirewall } from "./firewall-step.ts";
 export {

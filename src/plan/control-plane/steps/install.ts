@@ -1,13 +1,24 @@
-import { hostDirectory, type KubeadmSettings, type PlannedHost, type StepContext } from "../layout/index.ts";
+import {
+  hostDirectory,
+  installMarker,
+  type KubeadmSettings,
+  type PlannedHost,
+  type StepContext,
+} from "../layout/index.ts";
 import { kubeletDocument } from "../hardening/index.ts";
 import { releaseDirectory } from "../members/index.ts";
-import { containerdArchive, containerdDirectory, containerdReleases, containerdVersion } from "./containerd-release.ts";
+import {
+  containerdArchive,
+  containerdDirectory,
+  containerdReleases,
+  containerdSite,
+  containerdVersion,
+} from "./containerd-release.ts";
+import { runcChecksums, runcDirectory, runcFile, runcReleases, runcSite, runcVersion } from "./runc-release.ts";
 import { proxyVariables, securityUpdateLines } from "./security-updates.ts";
 import { kernelHasWireguard } from "./wireguard.ts";
 import { lines, prelude, shellQuote, shellText } from "../../util/index.ts";
 
-/** Exists on a host whose container runtime and Kubernetes binaries quorum has installed. */
-export const installMarker = "/var/lib/quorum/installed";
 export const hostBinaries = ["kubeadm", "kubelet", "kubectl"] as const;
 
 const packages = "containerd containernetworking-plugins ca-certificates conntrack curl iproute2 iptables kmod openssl";
@@ -44,6 +55,7 @@ export function installLines({ settings, mirror }: StepContext, host: PlannedHos
     ...installCheckLines(settings, host),
     `if [ -n "$installs" ]; then`,
     proxyFunction(settings),
+    downloadFunction,
     ...packageLines(settings, host, needsEtcdctl),
     shellText("hosts/install-packages.sh", values),
     ...(failSwapOn === false ? [] : [shellText("hosts/swap-off.sh")]),
@@ -57,8 +69,9 @@ export function installLines({ settings, mirror }: StepContext, host: PlannedHos
       registry: shellQuote(mirror ?? "registry.k8s.io"),
       systemdCgroup: String(cgroupDriver !== "cgroupfs"),
     }),
-    containerdFunctions(settings, host),
+    runtimeFunctions(settings, host),
     `if needs_containerd; then stage_containerd; if is_containerd_staged; then switch_containerd; fi; fi`,
+    `if needs_runc; then stage_runc; if is_runc_staged; then switch_runc; fi; fi`,
     `fi`,
     ...securityUpdateLines(settings),
     `fi`,
@@ -82,33 +95,56 @@ function packageLines(settings: KubeadmSettings, { role }: PlannedHost, needsEtc
   ];
 }
 
-/** Before an upgrade: gets the binaries of the stack's version and containerd, without activating them. Hosts of another installer are left alone. */
+/** Before an upgrade: gets the binaries of the stack's version, containerd and runc, without activating them. Hosts of another installer are left alone. */
 export function stageReleaseScript(settings: KubeadmSettings, host: PlannedHost): string {
   return lines(
     prelude,
     `[ -e ${installMarker} ] || exit 0`,
     proxyFunction(settings),
+    downloadFunction,
     releaseLines(settings, host),
-    containerdFunctions(settings, host),
+    runtimeFunctions(settings, host),
     // The check that follows says why a host keeps its own.
     "if needs_containerd 2>/dev/null; then stage_containerd; fi",
+    "if needs_runc 2>/dev/null; then stage_runc; fi",
   );
 }
 
-/** Shell functions that install containerd: `needs_containerd`, `stage_containerd`, `switch_containerd` and others. */
-export function containerdFunctions(settings: KubeadmSettings, host: PlannedHost): string {
-  const archive = containerdArchive("$(dpkg --print-architecture)");
-  return shellText("hosts/containerd.sh", {
+/** Shell functions that install containerd and runc: `needs_containerd`, `stage_containerd`, `switch_containerd`, the same for runc, and others. */
+export function runtimeFunctions(settings: KubeadmSettings, host: PlannedHost): string {
+  const architecture = "$(dpkg --print-architecture)";
+  const archive = containerdArchive(architecture);
+  const values = {
     ...valuesOf(settings, host),
-    version: containerdVersion,
-    releases: containerdReleases,
-    folder: containerdDirectory,
-    archive,
-    url: `https://github.com/containerd/containerd/releases/download/v${containerdVersion}/${archive}`,
     downloads: String(settings.binaries === undefined),
     upgrade: `npx quorum control-plane upgrade ${settings.kubernetesVersion}`,
-  });
+  };
+  return [
+    shellText("hosts/containerd.sh", {
+      ...values,
+      version: containerdVersion,
+      releases: containerdReleases,
+      folder: containerdDirectory,
+      archive,
+      url: `${containerdSite}/${archive}`,
+    }),
+    shellText("hosts/runc.sh", {
+      ...values,
+      escapeFunctions: shellText("hosts/runc-escapes.sh"),
+      version: runcVersion,
+      releases: runcReleases,
+      folder: runcDirectory,
+      link: "/usr/local/sbin/runc",
+      site: runcSite,
+      file: runcFile(architecture),
+      checksums: runcChecksums,
+    }),
+  ].join("\n");
 }
+
+/** Defines `download FILE URL FILE URL`, for a checksum and its file. It only gives up on a transfer that has stalled for a minute. */
+const downloadFunction =
+  'download() { (use_proxy; curl -fsSL --fail-early --retry 3 --connect-timeout 15 --speed-time 60 -o "$1" "$2" -o "$3" "$4"); }';
 
 function releaseLines(settings: KubeadmSettings, host: PlannedHost): string {
   const source = { programs: hostBinaries.join(" "), downloads: String(settings.binaries === undefined) };

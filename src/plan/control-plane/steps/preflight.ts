@@ -3,12 +3,13 @@ import {
   catchAllRule,
   cniFile,
   hostDirectory,
+  installMarker,
   type PlannedHost,
   type StepContext,
   internalEndpoint,
 } from "../layout/index.ts";
 import { unmovedLines } from "./changed-address.ts";
-import { installCheckLines, installMarker } from "./install.ts";
+import { installCheckLines } from "./install.ts";
 import { kernelHasWireguard, wireguardScript } from "./wireguard.ts";
 import { lines, parseAddress, prelude, shellText } from "../../util/index.ts";
 

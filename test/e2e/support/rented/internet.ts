@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
-import { closeSync, createReadStream, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, copyFileSync, createReadStream, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type IncomingMessage, request, type Server, type ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import { tmpdir } from "node:os";
@@ -41,6 +41,23 @@ async function packContainerd(): Promise<void> {
   await run("sh", ["-c", script, containerdName, dirname(binaryPath("containerd", "containerd"))], { cwd: directory });
 }
 
+const runcPath = `/opencontainers/runc/releases/download/${partVersion("runc")}`;
+const runcName = `runc.${machineArch}`;
+
+/** Publishes a build of runc as its project does. */
+async function packRunc(): Promise<void> {
+  await ensureParts(["runc"], console.log);
+  copyFileSync(binaryPath("runc", "runc"), file(runcName));
+  await run("sh", ["-c", 'sha256sum "$0" >runc.sha256sum', runcName], { cwd: directory });
+}
+
+const releasePaths = [
+  containerdPath,
+  `${containerdPath}.sha256sum`,
+  `${runcPath}/${runcName}`,
+  `${runcPath}/runc.sha256sum`,
+];
+
 /** Arguments of nsenter that run a program on the router, with its DNS. */
 export const withRouter = (...command: string[]) => [
   ...[`--net=${namespaceFile(router)}`, "unshare", "--mount", "sh", "-c"],
@@ -48,7 +65,7 @@ export const withRouter = (...command: string[]) => [
   ...["sh", ...command],
 ];
 
-/** What rented servers use on the internet: DNS, the downloads of Kubernetes and containerd, registries, an ACME server, an S3 store and webhooks. */
+/** What rented servers use on the internet: DNS, the downloads of Kubernetes, containerd and runc, registries, an ACME server, an S3 store and webhooks. */
 export class Internet {
   /** Path and body of each request to hooks.example.com. */
   readonly notifications: string[] = [];
@@ -62,6 +79,7 @@ export class Internet {
     await installTestTools(console.log);
     ensureDir(directory);
     await packContainerd();
+    await packRunc();
     await run("ip", ["netns", "add", `quorum-${router}`]);
     for (const line of [
       "link set lo up",
@@ -180,7 +198,7 @@ export class Internet {
       else if (checksum) response.end(createHash("sha256").update(readFileSync(binary)).digest("hex"));
       else createReadStream(binary, { start: this.corruptsDownloads ? 1 : 0 }).pipe(response);
     } else if (headers.host === "github.com") {
-      if (path.replace(/\.sha256sum$/, "") === containerdPath) createReadStream(file(basename(path))).pipe(response);
+      if (releasePaths.includes(path)) createReadStream(file(basename(path))).pipe(response);
       else response.writeHead(404).end();
     } else if (path.startsWith("/v2/")) {
       const forwarded = request(
