@@ -7,7 +7,7 @@ for program in @programs@; do
   if [ @downloads@ = true ]; then
     url=https://dl.k8s.io/release/v@version@/bin/linux/$(dpkg --print-architecture)/$program
     download "$file.sha256" "$url.sha256" "$file.unverified" "$url" ||
-      fail "@host@ cannot download $url; check quorum:controlPlane.kubernetesVersion and the host's internet access, or set quorum:controlPlane.binaries to a directory with the files"
+      fail "@host@ cannot download $url; after a 404 above, correct quorum:controlPlane.kubernetesVersion; after a 403, give the host another address; otherwise check its internet access, or set quorum:controlPlane.binaries to a directory with the files"
   fi
   [ -e "$file.unverified" ] || fail "quorum:controlPlane.binaries is set, but $program @version@ is not on @host@ yet; run 'npx quorum up', which copies it"
   if [ "$(sha256sum <"$file.unverified" | cut -c 1-64)" != "$(cut -c 1-64 "$file.sha256")" ]; then

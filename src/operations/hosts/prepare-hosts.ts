@@ -23,6 +23,9 @@ import {
   runcVersion,
   stageReleaseScript,
 } from "../../plan/control-plane/steps/index.ts";
+import { registryUrl } from "../../oci/reference.ts";
+import { requiredImages } from "../../plan/features/index.ts";
+import { imageReference, parseImage } from "../../plan/images/index.ts";
 import { lines, oneProblem, refuse } from "../../plan/util/index.ts";
 import { lastLines } from "../../system/process.ts";
 import { checkPorts } from "./closed-ports.ts";
@@ -49,9 +52,16 @@ export async function onAllHosts(
   return results;
 }
 
-export function hostNeeds({ ingress: { expose }, edition }: Config): HostNeeds {
+export function hostNeeds(config: Config): HostNeeds {
+  const { expose } = config.ingress;
+  const { catalog, mirror, unavailable } = config.images;
   const ports = expose.hostPorts === true ? [expose.httpPort, expose.httpsPort] : [];
-  return { ports, refuses: defaultsOf(edition).fitsHosts };
+  const urls = requiredImages(config)
+    .filter((name) => name in catalog && !unavailable.includes(name))
+    .flatMap((name) => parseImage(imageReference(catalog, name, mirror))?.registry ?? [])
+    .map(registryUrl);
+  const registries = { urls: [...new Set(urls)], isMirror: mirror !== undefined };
+  return { ports, registries, refuses: defaultsOf(config.edition).fitsHosts };
 }
 
 /** @throws with each host that cannot be part of the cluster. Failed logins are left to the caller, or to the Pulumi CLI. */

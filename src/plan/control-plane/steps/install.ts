@@ -15,7 +15,7 @@ import {
   containerdVersion,
 } from "./containerd-release.ts";
 import { runcChecksums, runcDirectory, runcFile, runcReleases, runcSite, runcVersion } from "./runc-release.ts";
-import { proxyVariables, securityUpdateLines } from "./security-updates.ts";
+import { proxyExports, securityUpdateLines } from "./security-updates.ts";
 import { kernelHasWireguard } from "./wireguard.ts";
 import { lines, prelude, shellQuote, shellText } from "../../util/index.ts";
 
@@ -152,8 +152,7 @@ function releaseLines(settings: KubeadmSettings, host: PlannedHost): string {
 }
 
 /** Defines `use_proxy`, which exports the proxy of the SSH session, and that of the stack over it. */
-function proxyFunction(settings: KubeadmSettings): string {
-  const exports = proxyVariables(settings).map(([name, value]) => `export ${name}=${shellQuote(value)}; `);
+export function proxyFunction(settings: KubeadmSettings): string {
   // In a function, bash's `declare -x` would define local variables.
-  return `use_proxy() { eval "$(echo "$proxies" | sed 's/^declare -x/export/')"; ${exports.join("")}}`;
+  return `use_proxy() { eval "$(echo "$proxies" | sed 's/^declare -x/export/')"; ${proxyExports(settings)}}`;
 }

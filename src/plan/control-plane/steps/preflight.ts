@@ -9,6 +9,7 @@ import {
   internalEndpoint,
 } from "../layout/index.ts";
 import { unmovedLines } from "./changed-address.ts";
+import { downloadCheckLines, type HostRegistries } from "./download-check.ts";
 import { installCheckLines } from "./install.ts";
 import { kernelHasWireguard, wireguardScript } from "./wireguard.ts";
 import { lines, parseAddress, prelude, shellText } from "../../util/index.ts";
@@ -24,6 +25,8 @@ export interface HostNeeds {
   readonly ports: readonly number[];
   /** Whether a port in use or a full disk is an error. Otherwise it is a warning. */
   readonly refuses: boolean;
+  /** @default none, and no site is asked */
+  readonly registries?: HostRegistries;
   /** Whether the stack has no file yet, so that no fix can be in one. @default false */
   readonly isNewStack?: boolean;
 }
@@ -46,6 +49,9 @@ export function preflightScript(context: StepContext, host: PlannedHost, needs?:
     ...peerRuleLines(context, host),
     ...(host.role === "etcd" ? [] : endpointCheckLines(context, host)),
     ...(host.role === "etcd" || needs === undefined ? [] : [roomCheckLines(host, needs)]),
+    ...(needs?.registries === undefined
+      ? []
+      : downloadCheckLines(context.settings, host, needs.registries, needs.isNewStack === true)),
   );
 }
 

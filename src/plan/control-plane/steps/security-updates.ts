@@ -1,5 +1,5 @@
 import type { KubeadmSettings } from "../layout/index.ts";
-import { lines, putFile } from "../../util/index.ts";
+import { lines, putFile, shellQuote } from "../../util/index.ts";
 
 /** The units of apt that download and install updates. */
 const units = ["apt-daily", "apt-daily-upgrade"];
@@ -9,6 +9,12 @@ export function proxyVariables({ proxy }: KubeadmSettings): [name: string, value
   const variables = { http_proxy: proxy?.http, https_proxy: proxy?.https, no_proxy: proxy?.noProxy?.join(",") };
   return Object.entries(variables).flatMap(([name, value]) => (value ? [[name, value]] : []));
 }
+
+/** Commands that export these variables, each with its semicolon. */
+export const proxyExports = (settings: KubeadmSettings): string =>
+  proxyVariables(settings)
+    .map(([name, value]) => `export ${name}=${shellQuote(value)}; `)
+    .join("");
 
 /** Lines that turn unattended-upgrades on or off. The distribution's own settings choose the packages. */
 export function securityUpdateLines(settings: KubeadmSettings): string[] {
