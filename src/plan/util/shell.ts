@@ -40,11 +40,11 @@ export const prelude = shellText("hosts/prelude.sh");
 
 /**
  * Lines that prevent concurrent runs of the step. The step's child processes inherit the lock: they keep running if the
- * connection breaks, and the next run waits for them.
+ * connection breaks, and the next run waits for them, beyond `seconds` while they download.
  */
 export function exclusiveLockLines(directory: string, seconds: number, failure: string): string {
   const lock = shellQuote(`${directory}/lock`);
-  return `exec 8>${lock}\nflock -w ${seconds} 8 || fail ${shellQuote(failure)}`;
+  return `exec 8>${lock}\nuntil flock -w ${seconds} 8; do is_downloading || fail ${shellQuote(failure)}; done`;
 }
 
 /** A script that runs another as root, for a user with sudo. The other has this one's standard input. */

@@ -24,7 +24,7 @@ import { haproxyManifest, keepalivedManifest, kubeVipManifest } from "./balancer
 import { lines, prelude, putFile, shellText } from "../../util/index.ts";
 
 const directory = `${hostDirectory}/balancer`;
-/** Seconds for HAProxy or keepalived to load a changed configuration, including the image pull. */
+/** Seconds for HAProxy or keepalived to load a changed configuration. */
 const balancerSeconds = 180;
 /** quorum's static pods on a host; the names distinguish them from the user's. */
 const podFile = (name: string) => `${manifests}/quorum-${name}.yaml`;

@@ -9,7 +9,7 @@ import {
   smallMachine,
 } from "../layout/index.ts";
 import { cipherSuites } from "./hardening.ts";
-import { putFile, shellText } from "../../util/index.ts";
+import { mapValues, putFile, shellText } from "../../util/index.ts";
 
 const kind = { apiVersion: "kubelet.config.k8s.io/v1beta1", kind: "KubeletConfiguration" };
 
@@ -39,6 +39,12 @@ export function asksForServing(settings: Pick<KubeadmSettings, "kubelet">, host:
   return { ...settings.kubelet, ...host.kubelet }["serverTLSBootstrap"] !== false;
 }
 
+/** By default a kubelet pulls one image at a time, so a small one waits behind all large ones. */
+const parallelPulls = { serializeImagePulls: false, maxParallelImagePulls: 3 };
+
+/** Whether the user has set one of these keys. The kubelet does not start if the other one contradicts it. */
+const setsPulls = (kubelet: object = {}): boolean => Object.keys(parallelPulls).some((key) => key in kubelet);
+
 /** The common configuration of all kubelets, overridden by the user's settings for all of them, and for this one. */
 export function kubeletDocument(settings: KubeadmSettings, host?: PlannedHost): Record<string, unknown> {
   return {
@@ -46,8 +52,7 @@ export function kubeletDocument(settings: KubeadmSettings, host?: PlannedHost): 
     serverTLSBootstrap: true,
     protectKernelDefaults: !settings.local,
     seccompDefault: true,
-    // Pulls from this machine's own registry are CPU-bound.
-    ...(settings.local ? { serializeImagePulls: false, maxParallelImagePulls: 3 } : {}),
+    ...(!setsPulls(settings.kubelet) && !setsPulls(host?.kubelet) && parallelPulls),
     // Enough for a JVM with thousands of threads; without a limit, one pod could exhaust the PIDs of all pods.
     podPidsLimit: 4096,
     streamingConnectionIdleTimeout: "30m0s",
@@ -82,8 +87,10 @@ export function shutdownLines(settings: KubeadmSettings, { name, address, role }
 }
 
 /** A host's own settings, which kubeadm applies as a patch to the common ones. */
-export function kubeletPatch(host: PlannedHost): Record<string, unknown> {
-  return { ...host.kubelet, ...kind };
+export function kubeletPatch(host: PlannedHost, common?: KubeadmSettings["kubelet"]): Record<string, unknown> {
+  // In a merge patch, null removes a key.
+  const withoutDefaults = setsPulls(host.kubelet) && !setsPulls(common) && mapValues(parallelPulls, () => null);
+  return { ...withoutDefaults, ...host.kubelet, ...kind };
 }
 
 const reservedKeys = ["kubeReserved", "systemReserved", "evictionHard"];

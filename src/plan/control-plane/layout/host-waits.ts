@@ -1,6 +1,6 @@
 import type { PlannedHost } from "./planned.ts";
-import { hostDirectory } from "./host-paths.ts";
-import { exclusiveLockLines } from "../../util/index.ts";
+import { adminKubeconfig, hostDirectory } from "./host-paths.ts";
+import { exclusiveLockLines, shellText } from "../../util/index.ts";
 
 /** Seconds to wait for a kubeadm process that kept running after its connection closed. */
 const kubeadmSeconds = 600;
@@ -12,3 +12,6 @@ export function waitForKubeadmLines(host: Pick<PlannedHost, "name" | "address">)
   const failure = `kubeadm of an earlier run is still active on ${host.name} (${host.address}) after ${kubeadmSeconds} s; check 'ps' on that host`;
   return exclusiveLockLines(hostDirectory, kubeadmSeconds, failure);
 }
+
+/** Defines `despite_pulls SELECTOR COMMAND...`, for a wait that depends on pods of other hosts. */
+export const podPullFunctions = shellText("hosts/pod-pulls.sh", { kubeconfig: adminKubeconfig });

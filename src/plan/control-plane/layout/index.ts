@@ -13,7 +13,7 @@ export {
 export type { ExtraFlags, HardeningSettings, IssuerSettings } from "./hardening-settings.ts";
 export { hostKeyWarnings } from "./host-keys.ts";
 export * from "./host-paths.ts";
-export { nodeSeconds, waitForKubeadmLines } from "./host-waits.ts";
+export { nodeSeconds, podPullFunctions, waitForKubeadmLines } from "./host-waits.ts";
 export * from "./host-settings.ts";
 export { layoutProblems } from "./layout-checks.ts";
 export { type Loss, lossesOf, type Placement } from "./failure-impact.ts";

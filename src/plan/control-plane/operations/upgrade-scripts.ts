@@ -6,6 +6,7 @@ import {
   nodeSeconds,
   waitForKubeadmLines,
   patchesDirectory,
+  podPullFunctions,
   type PlannedHost,
   rereadKubeconfig,
   type StepContext,
@@ -141,7 +142,8 @@ export function drainScript(host: PlannedHost): string {
 }
 
 export function drainLine({ name }: Pick<PlannedHost, "name">): string {
-  return `kubectl --kubeconfig ${adminKubeconfig} drain ${name} --ignore-daemonsets --delete-emptydir-data --timeout=${drainSeconds}s >&2 || fail "${name} could not be drained; its output is above, see docs/runbooks/drain-blocked.md"`;
+  // A disruption budget lets the next pod go once the replacement of the last one is ready.
+  return `${podPullFunctions}\ndespite_pulls "" kubectl --kubeconfig ${adminKubeconfig} drain ${name} --ignore-daemonsets --delete-emptydir-data --timeout=${drainSeconds}s >&2 || fail "${name} could not be drained; its output is above, see docs/runbooks/drain-blocked.md"`;
 }
 
 /** Lines that wait until a host's etcd and API server have survived the restart of its kubelet. */

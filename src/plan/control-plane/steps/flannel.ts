@@ -1,4 +1,11 @@
-import { hostDirectory, nodeSeconds, type PlannedHost, type StepContext, vxlanPort } from "../layout/index.ts";
+import {
+  hostDirectory,
+  nodeSeconds,
+  podPullFunctions,
+  type PlannedHost,
+  type StepContext,
+  vxlanPort,
+} from "../layout/index.ts";
 import { toYaml } from "../hardening/index.ts";
 import { putFile, shellQuote } from "../../util/index.ts";
 
@@ -23,7 +30,8 @@ export function flannelLines({ settings, plan, images }: StepContext, { name, po
         ]
       : []),
     `kubectl patch node ${name} -p ${shellQuote(JSON.stringify(patch))} >&2`,
-    `kubectl wait --for=condition=NetworkUnavailable=false node/${name} --timeout=${nodeSeconds}s >&2 || { kubectl -n kube-system logs -l app=flannel >&2 || true; fail "flannel does not start on ${name}; its log is above"; }`,
+    podPullFunctions,
+    `despite_pulls ,spec.nodeName=${name} kubectl wait --for=condition=NetworkUnavailable=false node/${name} --timeout=${nodeSeconds}s >&2 || { kubectl -n kube-system logs -l app=flannel >&2 || true; fail "flannel does not start on ${name}; its log is above"; }`,
   ];
 }
 

@@ -92,7 +92,11 @@ export function prepareScript(context: StepContext, host: PlannedHost): string {
     ...registryLines(settings, host),
     ...kernelLines(settings, key),
     ...(protectsKernel(settings, host) ? protectLines(key) : []),
-    putFile(`${patchesDirectory}/kubeletconfiguration0+merge.yaml`, "644", toYaml([kubeletPatch(host)])),
+    putFile(
+      `${patchesDirectory}/kubeletconfiguration0+merge.yaml`,
+      "644",
+      toYaml([kubeletPatch(host, settings.kubelet)]),
+    ),
     ...reservedLines(settings, host, patchesDirectory),
     ...diskReserveLines(settings, host),
     ...watchHostLines(settings, host),

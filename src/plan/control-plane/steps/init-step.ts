@@ -7,7 +7,7 @@ import {
   waitForKubeadmLines,
   type StepContext,
 } from "../layout/index.ts";
-import { balancerAuthorityLines, balancerAfterInitLines } from "../balancer/index.ts";
+import { balancerAuthorityLines, balancerAfterInitLines, balancerImages } from "../balancer/index.ts";
 import {
   apiEndpointLines,
   certificatesConfig,
@@ -26,8 +26,9 @@ import {
 import { startEncryption, firstReads, initDocuments, toYaml } from "../hardening/index.ts";
 import { changedAddressLines } from "./changed-address.ts";
 import { leftoverLines } from "./joined-role.ts";
+import { proxyExports } from "./security-updates.ts";
 import { resumedChecks } from "./host-steps.ts";
-import { indent, lines, prelude, putFile, shellText } from "../../util/index.ts";
+import { indent, lines, prelude, putFile, shellQuote, shellText } from "../../util/index.ts";
 
 /** Bootstraps the cluster on the first host, resumes an interrupted bootstrap, or applies changed settings. */
 export function initScript(context: StepContext): string {
@@ -61,6 +62,7 @@ export function initScript(context: StepContext): string {
     certificatesScript(needsOwnEtcdSetup(plan, first) ? certificatesConfig : config),
     startEncryption(context),
     ...balancerAuthorityLines(plan, first),
+    ...balancerPullLines(context),
     ...etcdBootstrapLines(context, config),
     `kubeadm init --config ${config} --skip-phases=show-join-command $resumed >&2 || fail "kubeadm init failed on ${first.name} (${first.address}); its output is above, and the next run continues from here"`,
     ...balancerAfterInitLines(plan),
@@ -122,6 +124,19 @@ export function endpointLines(plan: ControlPlanePlan): string[] {
     (endpoint) =>
       `if timeout 5 openssl s_client -connect ${endpoint} </dev/null >/dev/null 2>&1; then fail "quorum:controlPlane.firstHost is ${plan.first.name}, but an API server responds at ${endpoint} and a second cluster must not be created; set firstHost to the host that created the cluster"; fi`,
   );
+}
+
+/**
+ * kubeadm pulls only its own images ahead, and gives the endpoint one minute to respond. The kubelet takes over a pull that fails here, or
+ * takes longer.
+ */
+function balancerPullLines({ settings, mirror, images = {} }: StepContext): string[] {
+  if (settings.local) return [];
+  const proxy = mirror === undefined ? proxyExports(settings) : "";
+  const pull = "timeout 900 ctr -n k8s.io images pull --hosts-dir /etc/containerd/certs.d";
+  return balancerImages(settings.balancer)
+    .flatMap((name) => images[name] ?? [])
+    .map((image) => `(${proxy}${pull} ${shellQuote(image)}) </dev/null >/dev/null 2>&1 || true`);
 }
 
 /** Lines that bootstrap quorum's own etcd before kubeadm, under a kubelet that is still waiting for its API server. */
