@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { containerdArchive } from "../../../src/plan/control-plane/steps/index.ts";
+import { containerdArchive, runcVersion } from "../../../src/plan/control-plane/steps/index.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
 import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
@@ -50,7 +50,7 @@ const runs = (version: string) => [
   `apiServer v${version}`,
 ];
 const isCheck = (script: string) => script.includes("/applied /p");
-const changes = /^switch_containerd$|kubeadm upgrade apply/m;
+const changes = /^switch_(containerd|runc)$|kubeadm upgrade apply/m;
 
 test.each([
   ["1.37.2", []],
@@ -63,6 +63,33 @@ test.each([
   expect(sent(changes)).toEqual([]);
   expect(await run("control-plane upgrade 1.37.2")).toMatchObject({ code: 0 });
   expect(sent(changes)).toEqual(["switch_containerd", "switch_containerd", ...rest]);
+});
+
+test("an upgrade replaces runc on the host that needs it, and nothing else", async () => {
+  const { run, sent } = await deployed({ hosts: both }, runs("1.37.2"), (address, script) =>
+    isCheck(script) ? answer("applied 1.37.2", address.endsWith(".13") ? "runc 1.1.5" : "") : undefined,
+  );
+  expect(await run("control-plane upgrade 1.37.2")).toMatchObject({
+    code: 0,
+    text: expect.stringContaining("c: replaces runc 1.1.5"),
+  });
+  expect(sent(changes)).toEqual(["switch_runc"]);
+});
+
+test("runc's files are copied from binaries", async () => {
+  const { run } = await deployed({ hosts: first, binaries: "vendor" }, [], (_, script) =>
+    script.includes("runc for") ? answer("runc for arm64") : undefined,
+  );
+  const files = { [`vendor/runc-${runcVersion}/runc.arm64`]: "a", [`vendor/runc-${runcVersion}/runc.sha256sum`]: "b" };
+  expect((await run("up", files)).text).toContain("copying the binaries");
+});
+
+test("up lets a host ask for its downloads before the first step", async () => {
+  const { sent } = await deployed({ hosts: first }, []);
+  expect(sent(/ask required https:..dl.k8s.io|quorum-step/).slice(0, 2)).toEqual([
+    "ask required https://dl.k8s.io",
+    "quorum-step",
+  ]);
 });
 
 test("an upgrade changes no host if the last one fails its check", async () => {
