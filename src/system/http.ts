@@ -20,6 +20,8 @@ export interface HttpRequest {
   /** A function opens a large body, again for each attempt. */
   readonly body?: string | Uint8Array | (() => Promise<Chunks>) | undefined;
   readonly signal?: AbortSignal;
+  /** A CA to trust besides those of this machine, in PEM format. */
+  readonly caCertificate?: string | undefined;
 }
 
 /** As in `fetch`. */
@@ -35,7 +37,8 @@ let needsOtherCas = false;
  */
 export async function sendRequest(url: string, request: HttpRequest = {}): Promise<Response> {
   const hasProxy = ["https:", "http:"].some((protocol) => proxySetting(protocol) !== undefined);
-  if (hasProxy || needsOtherCas) return follow(new URL(url), request, maxRedirects);
+  if (hasProxy || needsOtherCas || request.caCertificate !== undefined)
+    return follow(new URL(url), request, maxRedirects);
   const body = typeof request.body === "function" ? await request.body() : request.body;
   try {
     return await fetch(url, { ...request, body, duplex: "half" } as RequestInit);
@@ -82,7 +85,8 @@ function responseOf(answer: http.IncomingMessage, url: URL, method: string): Res
   return Object.defineProperty(new Response(body, { status, headers }), "url", { value: url.href });
 }
 
-async function send(url: URL, { method = "GET", headers, body, signal }: HttpRequest): Promise<http.IncomingMessage> {
+async function send(url: URL, request: HttpRequest): Promise<http.IncomingMessage> {
+  const { method = "GET", headers, body, signal, caCertificate } = request;
   const proxy = proxyFor(url);
   const options = { method, signal, headers: { "user-agent": "quorum", host: url.host, ...headers } };
   const chunks = typeof body === "function" ? await body() : undefined;
@@ -91,10 +95,10 @@ async function send(url: URL, { method = "GET", headers, body, signal }: HttpReq
     socket !== undefined
       ? builtIn("node:https").request(url, {
           ...options,
-          createConnection: () => builtIn("node:tls").connect({ socket, ...identityOf(url) }),
+          createConnection: () => builtIn("node:tls").connect({ socket, ...identityOf(url, caCertificate) }),
         })
       : proxy === undefined
-        ? open(url, options)
+        ? open(url, options, caCertificate)
         : open(proxy, { ...options, path: url.href, headers: { ...options.headers, ...credentialsOf(proxy) } });
   return new Promise((resolve, reject) => {
     sent.once("response", resolve).on("error", reject);
@@ -104,17 +108,20 @@ async function send(url: URL, { method = "GET", headers, body, signal }: HttpReq
 }
 
 /** A request to a server or a proxy, on a connection of its own. */
-function open(url: URL, options: https.RequestOptions): http.ClientRequest {
+function open(url: URL, options: https.RequestOptions, caCertificate?: string): http.ClientRequest {
   const target = `${url.origin}${url.pathname}${url.search}`;
   return url.protocol === "https:"
-    ? builtIn("node:https").request(target, { ...options, ...identityOf(url), agent: false })
+    ? builtIn("node:https").request(target, { ...options, ...identityOf(url, caCertificate), agent: false })
     : builtIn("node:http").request(target, { ...options, agent: false });
 }
 
 /** What a server's certificate is checked against. */
-function identityOf(url: URL): Pick<tls.ConnectionOptions, "host" | "servername" | "secureContext"> {
+function identityOf(
+  url: URL,
+  caCertificate?: string,
+): Pick<tls.ConnectionOptions, "host" | "servername" | "secureContext"> {
   const host = hostOf(url);
-  return { host, servername: isIP(host) === 0 ? host : "", secureContext: trustedBy(url.host) };
+  return { host, servername: isIP(host) === 0 ? host : "", secureContext: trustedBy(url.host, caCertificate) };
 }
 
 function credentialsOf({ username, password }: URL): Record<string, string> {

@@ -13,21 +13,23 @@ const bundles = [
 
 const contexts = new Map<string, SecureContext>();
 
-/** Trusts Node's CAs, the system's, npm's `cafile`, and those that Docker has for this host. */
-export function trustedBy(host: string): SecureContext {
+/** Trusts Node's CAs, the system's, npm's `cafile`, those that Docker has for this host, and the given one. */
+export function trustedBy(host: string, caCertificate?: string): SecureContext {
   const { NODE_EXTRA_CA_CERTS, SSL_CERT_FILE, npm_config_cafile } = process.env;
   const docker = join("/etc/docker/certs.d", host);
   const own = (attempt(() => readdirSync(docker)) ?? []).filter((name) => name.endsWith(".crt"));
   const files = [NODE_EXTRA_CA_CERTS, SSL_CERT_FILE, npm_config_cafile, ...own.map((name) => join(docker, name))];
-  const context = contexts.get(files.join()) ?? createContext([...files, ...bundles]);
-  contexts.set(files.join(), context);
+  const key = [...files, caCertificate].join();
+  const context = contexts.get(key) ?? createContext([...files, ...bundles], caCertificate);
+  contexts.set(key, context);
   return context;
 }
 
-function createContext(files: readonly (string | undefined)[]): SecureContext {
+function createContext(files: readonly (string | undefined)[], caCertificate: string | undefined): SecureContext {
   // An import would make every command load the root certificates.
   const tls = process.getBuiltinModule("node:tls");
   const texts = files.flatMap((file = "") => attempt(() => readFileSync(file, "utf8")) ?? []);
+  if (caCertificate !== undefined) texts.push(caCertificate);
   // The stores of macOS and Windows are no files; Node reads them from 22.15 on.
   const stored = attempt(() => tls.getCACertificates("system")) ?? [];
   return tls.createSecureContext({ ca: [...new Set([...tls.rootCertificates, ...stored, ...texts])] });

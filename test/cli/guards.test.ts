@@ -1,6 +1,9 @@
+import { once } from "node:events";
 import { writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { beforeEach, describe, expect, test, vi } from "vitest";
+import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { stringify } from "yaml";
 import { commands } from "../../src/cli/command-table.ts";
 import { planChanges } from "../../src/engine/planner/changes.ts";
@@ -96,6 +99,16 @@ test("backup restore --overwrite without --yes says what it would replace, and c
   const store = object("Deployment", "store", { apiVersion: "apps/v1", namespace: "apps", spec: { replicas: 1 } });
   expect(await run("backup restore store/data --overwrite", own, [store])).toEqual({ result: 0, writes: "" });
   expect(printed).toMatch(/stop deployment apps\/store[^]*REPLACE all of it[^]*nothing was changed; run it with --yes/);
+});
+
+test("backup check warns of a key that can destroy the backups", async () => {
+  const store = createServer((_, response) => response.end());
+  await once(store.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void store.close());
+  const repository = `rest:http://127.0.0.1:${(store.address() as AddressInfo).port}/prod.store-data`;
+  const data = { "repository.store-data": btoa(repository) };
+  await run("backup check", own, [object("Secret", "quorum-volume-backup", { namespace: "apps", data })]);
+  expect(printed).toMatch(/^warning: the key of quorum:backup can destroy the backups/m);
 });
 
 describe("while a restore is unfinished", () => {

@@ -47,9 +47,11 @@ async function serve(program: string, args: (address: string) => string[]): Prom
 }
 
 /** @returns the location of the server for restic */
-export async function serveAppendOnly(directory: string): Promise<string> {
-  return `rest:${await serve("rclone", (address) => ["serve", "restic", "--append-only", "--addr", address, directory])}`;
+export async function serveRest(directory: string, ...flags: string[]): Promise<string> {
+  return `rest:${await serve("rclone", (address) => ["serve", "restic", ...flags, "--addr", address, directory])}`;
 }
+
+export const serveAppendOnly = (directory: string): Promise<string> => serveRest(directory, "--append-only");
 
 type Account = "owner" | "server";
 
@@ -58,9 +60,10 @@ function clientsOf(url: string) {
   return {
     url,
     /** @throws with the status, unless the request succeeds */
-    request: (account: Account, method: string, path: string, body = "") =>
+    request: (account: Account, method: string, path: string, body = "", headers: readonly string[] = []) =>
       run("curl", [
         ...["--silent", "--show-error", "--fail", "--request", method, ...(body === "" ? [] : ["--data-binary", body])],
+        ...headers.flatMap((header) => ["--header", header]),
         ...["--aws-sigv4", "aws:amz:us-east-1:s3", "--user", `${account}:${account}`],
         ...["--header", `x-amz-content-sha256: ${createHash("sha256").update(body).digest("hex")}`, `${url}/${path}`],
       ]),
@@ -84,7 +87,8 @@ function clientsOf(url: string) {
 /** versitygw with the bucket quorum-prod, in which the account `server` has this policy. */
 export async function serveBucket(policy: readonly Statement[]) {
   const owner = ["--access", "owner", "--secret", "owner"];
-  const storage = ["--iam-dir", temporaryDirectory(), "--quiet", "posix", temporaryDirectory()];
+  const versions = ["--versioning-dir", temporaryDirectory()];
+  const storage = ["--iam-dir", temporaryDirectory(), "--quiet", "posix", ...versions, temporaryDirectory()];
   const clients = clientsOf(await serve(versitygw, (address) => ["--port", address, ...owner, ...storage]));
   const user = ["--access", "server", "--secret", "server", "--role", "user"];
   await run(versitygw, ["admin", ...owner, "--endpoint-url", clients.url, "create-user", ...user]);

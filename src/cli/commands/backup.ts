@@ -3,6 +3,7 @@ import { stackBackups } from "../../plan/workloads/index.ts";
 import { type Options, readWords } from "../options/options.ts";
 import { printToStderr } from "../../system/output.ts";
 import { restoreVolumes } from "../../operations/backup/volume-restore.ts";
+import { checkArchiveKey, checkVolumeKey } from "../../operations/backup/check-keys.ts";
 import { fetchDump } from "../../operations/backup/dump-fetch.ts";
 import { refuseUnfinishedClaims } from "../../operations/backup/unfinished-restore.ts";
 import { resolveUserPath } from "../../system/user-path.ts";
@@ -45,6 +46,7 @@ export async function backup(argv: string[]): Promise<number> {
     const run = { ...(await openStackCluster(createRun(options).stack, { mustOwn: true })), options };
     if (subcommand === "list etcd") return listArchives(run);
     if (subcommand === "fetch etcd") return fetchArchive(run, words[0], to);
+    if (subcommand !== "run etcd") await checkArchiveKey(run, printToStderr);
     return runTask(run, subcommand === "run etcd" ? "backup" : "drill");
   }
   refuseOptions(target, options);
@@ -67,6 +69,8 @@ export async function backup(argv: string[]): Promise<number> {
     case "fetch":
       return fetchDump(run, { snapshot: options.snapshot ?? "latest", to });
     case "check":
+      await checkVolumeKey(run, backups[0] as VolumeBackupPlan, printToStderr);
+      return runAll(run, { mode: subcommand });
     case "drill":
       return runAll(run, { mode: subcommand });
     default:

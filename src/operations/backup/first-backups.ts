@@ -22,6 +22,7 @@ import { uniqueName } from "./volume-jobs.ts";
 import { secondsBetween } from "../../engine/diagnosis/cause.ts";
 import { KubectlError } from "../../engine/kubernetes/kubectl.ts";
 import { createJob, hasSucceededSince, isActive } from "../jobs/live-runs.ts";
+import { checkArchiveKey, checkVolumeKey } from "./check-keys.ts";
 import { hasFirstDrillFailed, startFirstDrill } from "./drill-runs.ts";
 import { removeIfStuck } from "./start-task.ts";
 
@@ -42,7 +43,7 @@ interface FirstBackup {
 
 /**
  * Backs up etcd and each claim whose store, credentials, method or claim is new, so that a mistake fails now and not at night. Says so if
- * a volume is new, but has backups. It waits for each backup until the timeout at most, and not for its drill.
+ * a volume is new, but has backups, or if a key can destroy the backups. It waits for each backup until the timeout at most, and not for its drill.
  *
  * @throws if a backup fails
  */
@@ -54,6 +55,8 @@ export async function runFirstBackups({ options, stack, log }: Run): Promise<voi
   // One at a time, as the quota has room for few of these pods.
   for (const each of backups) results.set(each, await runFirstBackup(run, each));
   for (const [each, { state }] of results) await drillFirstBackup(run, each, state);
+  const first = backups.find((each) => results.get(each)?.state !== undefined);
+  if (first !== undefined) await checkVolumeKey(run, first, log);
   const ofVolumes = [...results.values()].flatMap(({ failure = [] }) => failure);
   const failures = Object.entries({ "etcd-backup": ofEtcd, "volume-backup": ofVolumes }).filter(
     ([, lines]) => lines.length > 0,
@@ -97,6 +100,7 @@ async function runFirstArchive(run: FirstBackupRun): Promise<string[]> {
   });
   if (!end.succeeded) return ["etcd:", ...end.lines.map((line) => `  ${line}`)];
   log(`etcd: ${end.lines.find((line) => line.startsWith("stored ")) ?? "backed up"}`);
+  await checkArchiveKey(run, log);
   await markVerified(run, cronJob, proof);
   return [];
 }

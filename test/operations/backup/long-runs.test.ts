@@ -1,5 +1,8 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { setImmediate as turn } from "node:timers/promises";
-import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterAll, afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { specOf, templateOf } from "../../../src/engine/kubernetes/live-fields.ts";
 import { runFirstBackups } from "../../../src/operations/backup/first-backups.ts";
@@ -190,4 +193,28 @@ describe("a first backup", () => {
     await Promise.all([up(), startPod([]).then((job) => cluster.end(job, "Complete"))]);
     expect(jobsOf("backup")).toHaveLength(1);
   });
+});
+
+it("the first backup warns of a key that can destroy the backups, and later deployments do not ask the store", async () => {
+  const methods: string[] = [];
+  const store = createServer(({ method = "" }, response) => response.end(void methods.push(method)));
+  await once(store.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void store.close());
+  const repository = `rest:http://127.0.0.1:${(store.address() as AddressInfo).port}/prod.db-data`;
+  cluster.put({
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name: "quorum-volume-backup" },
+    data: { "repository.db-data": btoa(repository) },
+  });
+  const first = up();
+  await startPod(["volume-backup: saved the files"]);
+  await pass(400, first);
+  await first;
+  expect(said).toContainEqual(expect.stringMatching(/^warning: the key of quorum:backup can destroy the backups/));
+  succeed("backup");
+  await up();
+  methods.length = 0;
+  await up();
+  expect(methods).toEqual([]);
 });

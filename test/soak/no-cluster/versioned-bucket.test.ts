@@ -1,5 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { expect, test } from "vitest";
+import { tryKey } from "../../../src/operations/backup/key-trial.ts";
 import { blockWith } from "../../support/code-blocks.ts";
 import { ensureRestic } from "../../support/real-restic.ts";
 import { openRepository, shell } from "../../support/restic-repository.ts";
@@ -13,6 +14,12 @@ test("the guide's key prunes its bucket, and the backups return after it has del
   await ensureRestic(console.log);
   const { url, request, variablesOf } = await serveSeaweed();
   await request("owner", "PUT", "quorum-prod?versioning=", versioning("Enabled"));
+  const tryKeyOf = (key: string) =>
+    tryKey({ protocol: "s3", url: `${url}/quorum-prod`, region: "us-east-1", accessKey: key, secretKey: key });
+  expect([await tryKeyOf("owner"), await tryKeyOf("server")]).toEqual([
+    { result: "deletes versions" },
+    { result: "refused" },
+  ]);
   const { env, succeed, restic, write, read, replaceVolume } = openRepository("", []);
   Object.assign(env, variablesOf("server"), { RESTIC_REPOSITORY: `s3:${url}/quorum-prod/volumes/prod.db-data` });
   write("expired");
