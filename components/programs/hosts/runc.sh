@@ -53,4 +53,6 @@ switch_runc() {
     systemctl restart containerd || true
     fail "containerd does not start on @host@ with runc @version@, so it has the distribution's again; check 'journalctl -u containerd' on @address@"
   }
+  ## The node's report would list the old one for another minute.
+  systemctl start --no-block @watchUnit@ 2>/dev/null || true
 }

@@ -5,7 +5,7 @@ import {
   type PlannedHost,
   type StepContext,
 } from "../layout/index.ts";
-import { kubeletDocument } from "../hardening/index.ts";
+import { kubeletDocument, watchUnit } from "../hardening/index.ts";
 import { releaseDirectory } from "../members/index.ts";
 import {
   containerdArchive,
@@ -138,6 +138,7 @@ export function runtimeFunctions(settings: KubeadmSettings, host: PlannedHost): 
       site: runcSite,
       file: runcFile(architecture),
       checksums: runcChecksums,
+      watchUnit,
     }),
   ].join("\n");
 }
