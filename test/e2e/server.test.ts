@@ -57,7 +57,7 @@ test("init and up take a Compose app to a new server, and HTTPS follows its DNS 
   expect(output).not.toMatch(/^skipped/m);
   expect(await shop.shown("npx quorum status --stack prod")).toContain(`shop.example.com A ${server.address}`);
   internet.setRecords({ "shop.example.com": [server.address] });
-  await expect.poll(visit, certificateWait).toBe("first");
+  await expect.poll(() => visit(), certificateWait).toBe("first");
   await expectOrders(0);
   await visit("/order?[1-50]");
   await expectOrders(50);

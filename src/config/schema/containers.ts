@@ -336,7 +336,7 @@ export const processKeys = {
   )
     .optional()
     .describe(
-      "User ID of the process, optionally with a group ID: `1000:0`. It owns the volumes. `root` is root only inside the container (user namespaces), which requires containerd 2.0 and Linux 6.3. Default: for a service without role that of a known image, otherwise 10001.",
+      "User ID of the process, optionally with a group ID: `1000:0`. It owns the volumes. `root` is root only inside the container (user namespaces), which requires containerd 2.0, runc 1.2 and Linux 6.3. Default: for a service without role that of a known image, otherwise 10001.",
     ),
   resources: resources.prefault({}).describe("CPU, memory and disk of the container."),
   ...workloadKeys,

@@ -261,7 +261,7 @@ export const controlPlaneSchema = z.discriminatedUnion(
       binaries: text("a directory", "vendor/kubernetes", localName)
         .optional()
         .describe(
-          "Directory from which `install` copies kubeadm, kubelet and kubectl, as `vVERSION/ARCH/NAME` with `NAME.sha256`, and containerd's archive with its `.sha256sum`. Default: each host downloads them from dl.k8s.io and github.com.",
+          "Directory from which `install` copies kubeadm, kubelet and kubectl, as `vVERSION/ARCH/NAME` with `NAME.sha256`, and containerd's archive with its `.sha256sum`. runc's files belong in `runc-VERSION/`. Default: each host downloads them from dl.k8s.io and github.com.",
         ),
       hosts: named(label("a host name", "cp-a"), host, "hosts, by name").describe("Machines of the cluster, by name."),
       ...hardeningKeys,

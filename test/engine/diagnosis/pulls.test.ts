@@ -26,7 +26,14 @@ test.each([
   expect(slowPulls(events).flatMap(({ image, endedAt }) => (endedAt === undefined ? image : []))).toEqual(active);
 });
 
-const workload = { kind: "statefulset", name: "web", replicas: 1, object: object("StatefulSet", "web") } as const;
+const workload = {
+  kind: "statefulset",
+  name: "web",
+  replicas: 1,
+  object: object("StatefulSet", "web"),
+  unfinished: undefined,
+  byFlux: false,
+} as const;
 
 test.each<[string, (kubectl: Kubectl) => Promise<unknown>]>([
   ["the cluster's registry", (kubectl) => RegistryConnection.open(kubectl, "apps", 180)],
