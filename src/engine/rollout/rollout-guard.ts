@@ -52,7 +52,8 @@ export class RolloutGuard implements RolloutRecord {
   readonly #changed = new Set<string>();
   /** The failures of workloads that were down before a run that restores an app. They end it only once all of it is written. */
   readonly #deferred: NotReadyError[] = [];
-  readonly #pages: PageCheck | undefined;
+  /** Undefined once the pages are checked. */
+  #pages: PageCheck | undefined;
   #readyAt = 0;
 
   private constructor(plan: FailedRun["plan"], scope: RolloutScope, settings: UndoSettings, pages?: PageCheck) {
@@ -146,13 +147,16 @@ export class RolloutGuard implements RolloutRecord {
       await this.wait(awaited, more);
     }
     this.#readyAt = performance.now();
-    // A run that has created its cluster has no plan, and ends with this wait.
-    if (this.#plan.changes.length === 0) await this.#checkPages();
+    // After the wait for all objects, the direct engine deletes those of the release before, to which a rollback would return.
+    const keys = new Set(objects.map(keyOfObject));
+    if (this.#plan.changes.every(({ object }) => object.kind === "Job" || keys.has(keyOfObject(object))))
+      await this.#checkPages();
   }
 
   /** @throws NotReadyError, after the rollback, if the run has made a page redirect in a loop */
   async #checkPages(): Promise<void> {
     const sites = (await this.#pages?.failures(this.#readyAt)) ?? [];
+    this.#pages = undefined;
     if (sites.length === 0) return;
     const suspects = this.#plan.changes.filter(
       ({ desired: { key }, object }) =>

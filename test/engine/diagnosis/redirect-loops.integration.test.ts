@@ -116,7 +116,7 @@ describe.skipIf(isMissing(exporter) || isMissing(promtool))("the site check", ()
 
     const scrape = async ({ check, url, __param_module: module = "" }: Readonly<Record<string, string>>) => {
       const query = new URLSearchParams({ module, target: `http://127.0.0.1:${app}/` });
-      const metrics = await fetchText(port, "localhost", `/probe?${query}`);
+      const metrics = await fetchText(port, "localhost", `/probe?${query.toString()}`);
       const labels = `job="quorum-sites", namespace="apps", service="web", check="${check}", url="${url}"`;
       return [...metrics.matchAll(/^(\w+) (\d+)$/gm)]
         .filter(([, name]) => kept.test(`${check};${name}`))

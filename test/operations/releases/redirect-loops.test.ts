@@ -2,15 +2,18 @@ import { once } from "node:events";
 import { createServer, type RequestListener, type Server } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
-import { expect, onTestFinished, test } from "vitest";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { valueAt } from "../../../src/plan/util/index.ts";
+import { FakeRegistry } from "../../support/fake-registry.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
 import { ownCertificate } from "../../support/own-certificate.ts";
 import { isReady, processOf } from "../../support/running-cluster/kubelet.ts";
 import { RunningCluster } from "../../support/running-cluster/running-cluster.ts";
 
 const runInClone = installedCopy();
-const image = `127.0.0.1:1/app:1@sha256:${"a".repeat(64)}`;
+const registry = await FakeRegistry.start();
+afterAll(() => registry.stop());
+const image = `${registry.host}/app:1@${registry.image("app", "1", ["a layer"])}`;
 const hostname = "shop.example.com";
 const redirect = "nginx.ingress.kubernetes.io/permanent-redirect";
 const certificate = ownCertificate(hostname);
@@ -73,6 +76,16 @@ test.each([
     expect(text).not.toContain("already down");
     expect(specs()).toEqual(before);
   }
+});
+
+test("a service that such a release removes returns too, and stays the stack's", async () => {
+  const { cluster, run } = await start();
+  const worker = () => cluster.store.get("Deployment", "apps", "worker");
+  await run("up", 0, { ...web(), worker: { image, port: 8080 } });
+  expect(await run("up", 1, web(loop))).toMatch(/release 1 serves$/m);
+  expect(worker()).toBeDefined();
+  await run("up", 0, web());
+  expect(worker()).toBeUndefined();
 });
 
 test("a first release with a loop fails each time, until it is fixed", async () => {
