@@ -1,11 +1,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
 import { merge } from "../../../src/plan/objects/index.ts";
 import { mapValues, valueAt, withoutKeys } from "../../../src/plan/util/index.ts";
 import { installedRoot } from "../../support/commands/modules.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
+import { FakeRegistry } from "../../support/fake-registry.ts";
 import { installedCopy, projectText } from "../../support/installed-copy.ts";
 import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
 import { staging, tenantRecord } from "../../support/tenant-files.ts";
@@ -172,6 +173,38 @@ test.each([
   expect(limits).toEqual(expected);
   expect(config.services["web"]?.resources.memoryMiB).toBe(128);
   expect(config.warnings).toEqual(parseConfig(owner).warnings);
+});
+
+test("a second app gets limits that fit the owner's server, and so does the staging of a tenant", async () => {
+  const { cluster } = await deployedOwner();
+  cluster.put({ kind: "Node", metadata: { name: "a" }, status: { capacity: { cpu: "2", memory: "3820Mi" } } });
+  const offer = JSON.stringify(cluster.objects.find(({ metadata }) => metadata.name === "quorum-preemptible"));
+  await fakeSsh((_, script) => {
+    if (script === "") return { code: 0, text: "user root\nhostname 192.0.2.11\nport 22\n" };
+    if (script.includes("uname -m"))
+      return { code: 0, text: "quorum-operation\nsize 2 3911680 41100000\nmachine x86_64\naddress 192.0.2.11\n" };
+    return script.includes("quorum-preemptible")
+      ? { code: 0, text: `quorum-operation\nkubernetes-admin@shop\n${offer}\n` }
+      : undefined;
+  });
+  fakeProgram("docker", "exit 1");
+  const registry = await FakeRegistry.start();
+  onTestFinished(() => registry.stop());
+  const limitOf = async (stack: string, line: string, files: Parameters<typeof quorum>[1]) => {
+    // This server is no proxy, so no public registry is asked.
+    const { text, root } = await quorum(`new ${stack} ${line}`, files, { HTTPS_PROXY: `http://${registry.host}` });
+    expect(text).toContain("is written");
+    const { config } = parse(readFileSync(join(root, `Pulumi.${stack}.yaml`), "utf8"));
+    return valueAt(config, ["quorum:services", "web", "resources", "limits", "memory"]);
+  };
+  const app = {
+    Dockerfile: 'FROM scratch\nUSER 1000\nCMD ["/web"]\n',
+    "compose.yaml": "services: { web: { build: . } }\n",
+  };
+  const imported = `--from compose.yaml --host root@192.0.2.11 --registry ${registry.host}`;
+  expect([await limitOf("prod", imported, app), await limitOf("qa", imported, app)]).toEqual(["1536Mi", "768Mi"]);
+  const first = { "Pulumi.live.yaml": live, "Pulumi.prod.yaml": tenant, "cluster.prod.yaml": tenantRecord(cluster) };
+  expect(await limitOf("qa", "--from prod", first)).toBe("768Mi");
 });
 
 test.each(["", " --context kubernetes-admin@shop", " --host root@192.0.2.11"])(
