@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { dockerDesktopContext } from "../plan/cluster/index.ts";
 import { parseJson, parseYaml } from "../plan/util/index.ts";
 import { Interrupted } from "../system/errors.ts";
 import { writePrivate } from "../system/files.ts";
@@ -36,7 +37,7 @@ export interface KubeconfigView {
 /** The contexts of tools whose node runs its pods with the Docker that builds the images. */
 const sharingDocker = [
   ["Colima", /^colima(-.+)?$/],
-  ["Docker Desktop", /^docker-(for-)?desktop$/],
+  ["Docker Desktop", dockerDesktopContext],
   ["OrbStack", /^orbstack$/],
   ["Rancher Desktop", /^rancher-desktop$/],
 ] as const;

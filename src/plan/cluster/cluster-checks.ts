@@ -3,6 +3,7 @@ import type { PlatformName } from "../enums/index.ts";
 import type { ServiceKeys, Slice, StackKeys } from "../../config/schema/slice.ts";
 import { type LoadBalancerSources, loadBalancerWarnings } from "./load-balancers.ts";
 import { ciliumWarnings, type MeshInputs, meshProblems } from "./recorded-mesh.ts";
+import { platformAt } from "./platforms.ts";
 import type { ClusterRecord } from "./record.ts";
 
 /** Service settings that depend on cluster features. */
@@ -16,7 +17,11 @@ export interface ClusterRequirements extends Slice<
   "platform" | "storage.className?" | "monitoring.metricsServer.enabled"
 > {
   readonly cluster?: ClusterRecord | undefined;
-  readonly controlPlane?: { readonly mode: string; readonly network?: { readonly plugin: string } };
+  readonly controlPlane?: {
+    readonly mode: string;
+    readonly context?: string | undefined;
+    readonly network?: { readonly plugin: string };
+  };
   readonly services: Readonly<Record<string, ClusterService>>;
   readonly ingress: { readonly controller: string; readonly className?: string | undefined };
   readonly mesh: MeshInputs;
@@ -95,7 +100,7 @@ export function clusterWarnings(needs: ClusterRequirements & LoadBalancerSources
     ...(policyEnforcer === "none" && !hasOwnPlugin ? [unenforced(cluster.platform)] : []),
     ...(cluster.rbac === false ? [withoutRbac] : []),
     ...ciliumWarnings(cluster, needs.mesh),
-    ...loadBalancerWarnings(cluster, needs),
+    ...loadBalancerWarnings({ ...cluster, platform: platformAt(needs.controlPlane?.context, cluster.platform) }, needs),
     ...(withIngress.length > 0 && ingress.controller === "existing" && ingress.className === undefined && classes
       ? ingressNote(cluster, withIngress)
       : []),

@@ -33,9 +33,19 @@ export function platformOf(signs: PlatformSigns): PlatformName | undefined {
   if (hasLabel("kubernetes.azure.com/")) return hasWebhook("validation.gatekeeper.sh") ? "aks-automatic" : "aks";
   if (hasLabel("microk8s.io/")) return "microk8s";
   if (hasLabel("minikube.k8s.io/")) return "minikube";
+  // Docker Desktop creates its cluster with kind, and names it desktop.
+  if (hasProvider("kind://docker/desktop/")) return "docker-desktop";
   if (hasProvider("kind://")) return "kind";
   if (hasProvider("hcloud://")) return "hetzner";
   return hasImage("Docker Desktop") ? "docker-desktop" : undefined;
+}
+
+export const dockerDesktopContext = /^docker-(for-)?desktop$/;
+
+/** The recorded platform, unless the context tells kind from Docker Desktop better: their nodes can be alike, and a record can be older. */
+export function platformAt(context = "", recorded: PlatformName | undefined): PlatformName | undefined {
+  if (dockerDesktopContext.test(context)) return "docker-desktop";
+  return recorded === "docker-desktop" && context.startsWith("kind-") ? "kind" : recorded;
 }
 
 /** Host directories of the CNI plugins and their configuration, where they differ from the defaults. */

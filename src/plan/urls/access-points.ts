@@ -8,6 +8,7 @@ import {
   serviceOf,
   type SharedMonitoring,
 } from "../catalog/index.ts";
+import { type ClusterRecord, platformAt } from "../cluster/index.ts";
 import { shellQuote } from "../util/index.ts";
 import { pages, pageUrls, type UrlSettings, webApp } from "./urls.ts";
 import { hasOutsideService, portsOf, type ReachedService, servicePortOf, workloadNames } from "../services/index.ts";
@@ -17,6 +18,7 @@ import type { Exposure } from "../features/index.ts";
 export interface AccessPointSettings extends UrlSettings {
   readonly services: Readonly<Record<string, UrlSettings["services"][string] & SecuredPods & ReachedService>>;
   readonly monitoring: UrlSettings["monitoring"] & SharedMonitoring;
+  readonly cluster?: Pick<ClusterRecord, "platform" | "apis"> | undefined;
   readonly namespaces: Readonly<Record<NamespaceRole, string>>;
   readonly controlPlane: UrlSettings["controlPlane"] & {
     readonly context?: string;
@@ -57,6 +59,9 @@ export function accessPoints(settings: AccessPointSettings, stack: string): Acce
   const kubectl = kubectlOf(controlPlane, stack);
   // Local hosts share one address.
   const local = controlPlane.mode === "kubeadm" && controlPlane.local;
+  // The address of Docker Desktop's load balancer is inside its virtual machine, but it publishes each port on this one.
+  const { platform, apis = [] } = settings.cluster ?? {};
+  const isPublished = platformAt(controlPlane.context, platform) === "docker-desktop" && !apis.includes("metallb.io");
   const command = (namespace: string, service: string, port: number): string =>
     `${kubectl} port-forward -n ${namespace} service/${service} ${forwarded(port)}`;
   const ofOwner = ownerPages(settings).map(({ url, target: { name, namespace, service, port } }): AccessPoint => {
@@ -70,7 +75,11 @@ export function accessPoints(settings: AccessPointSettings, stack: string): Acce
       name,
       url: isBalanced ? undefined : urls[name],
       balanced: isBalanced
-        ? { namespace, service: outside, urlAt: (host: string) => pageUrls(settings, host)[name] }
+        ? {
+            namespace,
+            service: outside,
+            urlAt: (host: string) => pageUrls(settings, isPublished ? "localhost" : host)[name],
+          }
         : undefined,
       portForward: port === undefined ? undefined : command(namespace, inside, port),
     };
