@@ -4,7 +4,7 @@ runtime:
   name: nodejs
   options:
     typescript: false
-main: index.ts
+main: main.js
 template:
   displayName: Services on Kubernetes with monitoring, network policies and backups
   description: quorum with its commands and tests

@@ -1,5 +1,5 @@
 import { existsSync, realpathSync, statSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { readTextFile } from "../../config/text-file.ts";
 import { readJsonFile, type Workspace } from "../../system/files.ts";
 import { attempt, isMapping, list, mapOf, parseYaml } from "../../plan/util/index.ts";
@@ -24,11 +24,16 @@ export function programFile(workspace: Workspace): string {
   const { main = "." } = readProjectFile(workspace);
   const path = typeof main === "string" ? resolve(workspace.root, main) : undefined;
   const file = path === undefined ? undefined : isDirectory(path) ? fileIn(packageEntry(path) ?? path) : fileIn(path);
-  if (file !== undefined) return realpathSync(file);
+  if (file !== undefined) return realpathSync(isVersionCheck(file) ? join(dirname(file), "index.ts") : file);
   throw new Error(
     `Pulumi.yaml: main is ${JSON.stringify(main)}, but it must be a file, or a directory with ${list(indexFiles, "or")}; set it to the stack's program, such as index.ts`,
   );
 }
+
+/** Whether a file is the main.js of a clone of quorum, which only checks Node's version before it loads index.ts. */
+const isVersionCheck = (file: string): boolean =>
+  basename(file) === "main.js" &&
+  ["index.ts", "src/cli/launcher.js"].every((name) => existsSync(join(dirname(file), name)));
 
 /** A program that only calls `deploy()`, as those of `init` do, without its white space. */
 const onlyDeploy =

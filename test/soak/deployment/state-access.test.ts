@@ -76,7 +76,7 @@ class Team {
   /** A new machine with today's code and the committed files. */
   async machine(access = kubeconfigWith("team")): Promise<UserRepository> {
     const machine = this.#open(access);
-    await machine.shell(`cp -r ${packageRoot}/{components,data,policy,src,index.ts,package.json,package-lock.json} .
+    await machine.shell(`cp -r ${packageRoot}/{components,data,policy,src,index.ts,main.js,package.json,package-lock.json} .
       ln -s ${packageRoot}/node_modules . && cp ${this.#backend.directory}/*.yaml .`);
     return machine;
   }

@@ -29,7 +29,7 @@ test.each(["dev", "prod"])(
     const program = (from: string) =>
       readFileSync(join(root, "index.ts"), "utf8").replace("./src/program/deploy.ts", from) + writeUrns;
     copy.write({
-      "Pulumi.yaml": copy.read("Pulumi.yaml").replace("main: index.ts", "main: index.js"),
+      "Pulumi.yaml": copy.read("Pulumi.yaml").replace("main: main.js", "main: index.js"),
       "index.js": program("quorum/stack"),
     });
     await copy.shell(`URNS=../package.urns node $QUORUM render --stack ${stack} --out ../package`);
