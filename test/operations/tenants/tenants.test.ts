@@ -241,6 +241,7 @@ test.each([
   ["--host root@192.0.2.99", {}, "remove --host to share the servers of live"],
   ["--domain a.example.com", { edition: 3 }, "sharing its servers needs 4"],
 ])("new staging --from live %s with %j is refused", async (flags, changed, message) => {
+  await fakeSsh();
   const { code, text } = await quorum(`new staging --from live ${flags}`, {
     "Pulumi.live.yaml": { ...live, ...changed },
   });
