@@ -65,10 +65,10 @@ export async function extendStack(
       ? { ...given, offer: await findOffer(given) }
       : { ...given, serversMiB: given.login && (await readServersMiB(extended)) };
   const neighbors = stacksOn(cluster);
-  const extension: Extension = {
-    ...{ stack, first, neighbors, domains: parseDomains(options.domain ?? []), say: printLine },
-    cluster: await withTakenNamespaces(stack, cluster, neighbors),
-  };
+  const asked: Extension = { stack, cluster, first, neighbors, domains: parseDomains(options.domain ?? []) };
+  // A mistake in the options is reported before any login.
+  ownSettings(asked);
+  const extension = { ...asked, cluster: await withTakenNamespaces(stack, cluster, neighbors), say: printLine };
   const own = ownSettings(extension);
   const [file, base] = [stackFile(workspace, { stack }), basename(first.source.file)];
   const comment = `Stack ${stack} has all settings of ${base}, also later ones, except for these; null removes one.`;
