@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
-import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import { planChanges } from "../../../src/engine/planner/changes.ts";
 import type { CheckedStack } from "../../../src/engine/pulumi-cli/check-stack.ts";
 import { supervise } from "../../../src/engine/pulumi-cli/supervise.ts";
@@ -35,7 +34,7 @@ test.each([
   ["pulumi up says that it can be repeated", false, 1, "nothing is rolled back, and the same command continues"],
 ])("if the provider gives up twice during a pull, %s", async (_title, isRepeatable, runCount, end) => {
   const cluster = new FakeCluster([]);
-  const [kubectl, home, waves] = [cluster.kubectl as Kubectl, plainHome("dev"), planWaves([desired(db)])];
+  const [kubectl, home, waves] = [cluster.kubectl, plainHome("dev"), planWaves([desired(db)])];
   const plan = await planChanges(kubectl, home, waves);
   const checked = { objects: waves.flatMap(({ objects }) => objects), cluster: { kubectl, home, plan, earlier: [] } };
   let [runs, minutes] = [0, 0];

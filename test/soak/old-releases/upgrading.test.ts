@@ -72,7 +72,14 @@ async function restartsOf(checkout: string, stack: string, file: string): Promis
 }
 
 it("has a section for each earlier release", () => {
-  expect(sections.map(({ release }) => release)).toEqual(["c05a0671", previous, "8f6fe22a", "ff2fb6a", "c3725c9"]);
+  expect(sections.map(({ release }) => release)).toEqual([
+    "999bd35e",
+    "c05a0671",
+    previous,
+    "8f6fe22a",
+    "ff2fb6a",
+    "c3725c9",
+  ]);
 });
 
 it.each(sections)("lists exactly the pod templates that have changed since $release", (section) =>
