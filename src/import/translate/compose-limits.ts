@@ -42,8 +42,9 @@ export function resourcesOf(
     typeof value === "string" && Number(value) > 0 ? Math.ceil(Number(value) * 1000) : undefined;
   const cpuLimit = cpuMillis(at(limits, "cpus")) ?? cpuMillis(keys["cpus"]);
   const request = memoryMiB(at(set, "memory") ?? keys["mem_reservation"]);
-  const chosen = Math.max(neededMiB, request ?? 0, Math.min(roomMiB, isOpenEnded ? ownMemoryMiB : defaultLimitMiB));
-  const isDefault = !isJob && chosen === Math.max(defaultLimitMiB, request ?? 0);
+  const fitting = Math.max(neededMiB, Math.min(roomMiB, isOpenEnded ? ownMemoryMiB : defaultLimitMiB));
+  const chosen = Math.max(fitting, request ?? 0);
+  const isDefault = !isJob && fitting === defaultLimitMiB;
   const given = memoryMiB(at(limits, "memory")) ?? memoryMiB(keys["mem_limit"]);
   const memoryLimit = given ?? (isDefault ? undefined : chosen);
   if ((given ?? chosen) > roomMiB)
