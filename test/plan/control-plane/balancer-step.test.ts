@@ -44,6 +44,7 @@ class FakeHost {
     mkdirSync(join(this.root, "bin"));
     mkdirSync(join(this.root, "etc/kubernetes/quorum"), { recursive: true });
     this.program("sleep", "");
+    this.program("containerd", "");
     // HAProxy's response at /config; the virtual address itself always responds.
     this.program("timeout", `case "$*" in *GET*) cat '${this.root}/answer' 2>/dev/null;; esac`);
     this.program(
