@@ -48,12 +48,15 @@ export function issuanceReason(objects: readonly CertManagerObject[], hostname: 
   );
 }
 
-/** Whether quorum's admission policy has rejected the order for a hostname's certificate. */
+/** Whether an object is a CertificateRequest whose last order quorum's admission policy has rejected. */
+export const wasHeld = (object: CertManagerObject): boolean =>
+  object.kind === "CertificateRequest" && messagesOf(object)?.includes(acmeHold) === true;
+
 function isHeld(objects: readonly CertManagerObject[], hostname: string): boolean {
   const { name } = certificateOf(objects, hostname)?.metadata ?? {};
   return objects
     .filter(({ metadata }) => name !== undefined && metadata.annotations?.["cert-manager.io/certificate-name"] === name)
-    .some((request) => messagesOf(request)?.includes(acmeHold));
+    .some(wasHeld);
 }
 
 /** What keeps an issuer from issuing a certificate. */

@@ -1,6 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Config } from "../../config/parse.ts";
-import { type CertManagerObject, isReady, issuanceKinds, issuanceReason } from "../../engine/diagnosis/issuance.ts";
+import {
+  type CertManagerObject,
+  isReady,
+  issuanceKinds,
+  issuanceReason,
+  wasHeld,
+} from "../../engine/diagnosis/issuance.ts";
 import { readDelivery } from "../../engine/inventory/delivered.ts";
 import { type Kubectl, KubectlError } from "../../engine/kubernetes/kubectl.ts";
 import { getItems } from "../../engine/kubernetes/read-objects.ts";
@@ -24,14 +30,13 @@ export async function readCertManager(kubectl: Kubectl, config: Config): Promise
 export const hasCertificate = (objects: readonly CertManagerObject[], hostname: string): boolean =>
   objects.some((item) => item.spec.dnsNames?.includes(hostname) === true && isReady(item));
 
-/** Whether the cluster is one of quorum's, where it knows the addresses for DNS records. */
-export const canHoldOrders = ({ controlPlane, ingress }: Config): boolean =>
-  controlPlane.mode === "kubeadm" || ingress.offered?.publicAddresses !== undefined;
-
-/** After an order was held, cert-manager waits for minutes before it tries again, unless the request changes. */
+/** After an order was held, cert-manager waits for up to half an hour before it tries again, unless the request changes. */
 async function retryRequests(kubectl: Kubectl, objects: readonly CertManagerObject[]): Promise<void> {
+  const requests = objects.filter(wasHeld);
+  // The API server takes a second to notice that a policy is deleted.
+  if (requests.length > 0) await sleep(2000);
   const annotation = `quorum.dev/retried-at=${new Date().toISOString()}`;
-  for (const { metadata } of objects.filter((item) => item.kind === "CertificateRequest" && !isReady(item)))
+  for (const { metadata } of requests)
     // A failure only means a longer wait.
     await kubectl
       .call([
@@ -70,6 +75,7 @@ export async function waitForCertificates(
   const deadline = Date.now() + seconds * 1000;
   for (let round = 0; ; round++) {
     const objects = await readCertManager(kubectl, config);
+    if (round % 5 === 0) await retryRequests(kubectl, objects);
     const certificatesOf = (name: string) => objects.filter(({ spec }) => spec.dnsNames?.includes(name));
     const sharing = elsewhere.flatMap(certificatesOf).flatMap(({ spec }) => spec.dnsNames ?? []);
     // A name that only a redirect implies fails no deployment, and delays only the one that adds it.
@@ -86,7 +92,6 @@ export async function waitForCertificates(
       );
     }
     if (round === 0) log(`waiting for the certificates of ${list(open)}`);
-    if (round % 5 === 0 && canHoldOrders(config)) await retryRequests(kubectl, objects);
     await sleep(3000);
   }
 }

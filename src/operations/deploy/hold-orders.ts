@@ -1,7 +1,7 @@
 import type { Config } from "../../config/parse.ts";
 import { isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { identityOf, type KubeObject } from "../../engine/runtime/objects.ts";
-import { canHoldOrders, certifiedNamespaces, hasCertificate, readCertManager } from "./certificates.ts";
+import { certifiedNamespaces, hasCertificate, readCertManager } from "./certificates.ts";
 import { type WrongRecord, wrongRecords } from "../../engine/diagnosis/dns-records.ts";
 import { readDnsTarget } from "./dns-target.ts";
 import { acmeHold, acmeHostnames, acmeIssuer } from "../../plan/ingress/index.ts";
@@ -12,6 +12,10 @@ const certificateDefinition = {
   kind: "CustomResourceDefinition",
   name: "certificates.cert-manager.io",
 };
+
+/** Whether the cluster is one of quorum's, where it knows the addresses for DNS records. */
+const canHoldOrders = ({ controlPlane, ingress }: Config): boolean =>
+  controlPlane.mode === "kubeadm" || ingress.offered?.publicAddresses !== undefined;
 
 interface Issuance {
   readonly isIssued: boolean;

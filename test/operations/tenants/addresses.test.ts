@@ -28,7 +28,7 @@ const owner = (address: string) => ({
 
 /** A server with its owner and a tenant from another repository, whose record has the server's first address. No name has a record. */
 async function sharedServer() {
-  const { cluster } = await fakeKubectl();
+  const { cluster, writes } = await fakeKubectl();
   await fakeSsh((_, script) =>
     script.includes("say clock") ? { code: 0, text: `quorum-operation\naddress ${oldAddress}\nhost a\n` } : undefined,
   );
@@ -60,7 +60,7 @@ async function sharedServer() {
       "cluster.forum.yaml": edit(record),
     });
   const holds = () => cluster.objects.filter(({ metadata }) => metadata.name.startsWith("quorum-acme-hold"));
-  return { cluster, records, first, asOwner, asTenant, holds };
+  return { cluster, writes, records, first, asOwner, asTenant, holds };
 }
 
 test("nothing holds back the certificate of a name without a record, and status names that record", async () => {
@@ -85,7 +85,7 @@ test("nothing holds back the certificate of a name without a record, and status 
 });
 
 test("status says that a held order needs up, which ends the hold of an earlier release", async () => {
-  const { cluster, records, asOwner, holds } = await sharedServer();
+  const { cluster, writes, records, asOwner, holds } = await sharedServer();
   records["shop.example.com"] = [oldAddress, "198.51.100.7"];
   expect(await asOwner("up")).toContain("no certificate is ordered for shop.example.com yet");
   expect(holds()).toHaveLength(2);
@@ -97,8 +97,10 @@ test("status says that a held order needs up, which ends the hold of an earlier 
   );
   records["shop.example.com"] = [];
   expect(await asOwner("status")).toMatch(/create the DNS record.*held until the next npx quorum up$/m);
+  writes.length = 0;
   await asOwner("up");
   expect(holds()).toEqual([]);
+  expect(writes.at(-1)).toContain("annotate certificaterequests.cert-manager.io web -n apps");
 });
 
 test("after a move, resize names the records of all stacks, and no tenant is told the old address", async () => {
