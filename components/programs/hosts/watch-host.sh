@@ -35,6 +35,12 @@ delete_evicted() {
     done
 }
 
+## A challenge can wait for its DNS record for days. cert-manager replaces no solver that has ended meanwhile, as at a reboot.
+delete_ended_solvers() {
+  kubectl_as admin delete pods -A --selector acme.cert-manager.io/http01-solver=true \
+    --field-selector status.phase!=Running,status.phase!=Pending --wait=false >/dev/null 2>&1
+}
+
 ## Measuring volumes and asking a package manager are expensive, so they happen once an hour, and after a visible change.
 report() {
   ## Another installer's runc may have the fixes under an old version number.
@@ -54,4 +60,5 @@ if [ -e @reservePatch@ ]; then
   keep_ballast
   [ ! -e /etc/kubernetes/admin.conf ] || delete_evicted
 fi
+[ ! -e /etc/kubernetes/admin.conf ] || delete_ended_solvers
 report

@@ -102,6 +102,12 @@ describe("the timer", () => {
     expect(server.has(ballast)).toBe(isCreated);
   });
 
+  it("deletes the solvers of cert-manager that have ended, on a cluster of any size", () => {
+    expect(new Server(withWorker).tick("delete")).toEqual([
+      "pods -A --selector acme.cert-manager.io/http01-solver=true --field-selector status.phase!=Running,status.phase!=Pending --wait=false",
+    ]);
+  });
+
   it("reports each change once", () => {
     const server = new Server(withWorker);
     const reports = (): unknown[] => server.tick().map((call) => JSON.parse(call.replace(/.*?=/, "")));
@@ -144,9 +150,13 @@ describe("the timer", () => {
         "apps leaking The node was low on resource: memory.",
       ),
     );
-    expect(server.tick("delete")).toEqual(["pods -n apps rejected evicted --ignore-not-found --wait=false"]);
+    expect(server.tick("delete").filter((call) => !call.includes("solver"))).toEqual([
+      "pods -n apps rejected evicted --ignore-not-found --wait=false",
+    ]);
     server.write("pressure", "");
-    expect(server.tick("delete")).toEqual(["pods -n apps rejected --ignore-not-found --wait=false"]);
+    expect(server.tick("delete").filter((call) => !call.includes("solver"))).toEqual([
+      "pods -n apps rejected --ignore-not-found --wait=false",
+    ]);
   });
 });
 
