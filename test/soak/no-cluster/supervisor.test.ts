@@ -77,7 +77,7 @@ test("pulumi up repeats a failed Job of the platform, without the deadline of an
   await deploy();
   const status = { conditions: [{ type: "Failed", status: "True", reason: "DeadlineExceeded" }] };
   cluster.put(...jobs().map((job) => ({ ...job, spec: { ...job.spec, activeDeadlineSeconds: 240 }, status })));
-  expect(await deploy()).toMatch(/has failed, and runs again[^]*is deployed/);
+  expect(await deploy()).toMatch(/has failed, and runs again[^]*\d+ unchanged/);
   expect(jobs()).toMatchObject([{ status: { conditions: [{ type: "Complete" }] } }]);
   expect(JSON.stringify(jobs())).not.toContain("activeDeadlineSeconds");
 });
