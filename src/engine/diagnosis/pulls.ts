@@ -1,6 +1,5 @@
 import { type LiveEvent, statusOf } from "../kubernetes/live-fields.ts";
-import { selects } from "../kubernetes/workload-pods.ts";
-import type { KubeObject, ObjectIdentity } from "../runtime/objects.ts";
+import type { KubeObject } from "../runtime/objects.ts";
 import { isAbout, lastSeen, type Listings } from "./listings.ts";
 
 /** The download of an image by a kubelet, including its time in the kubelet's queue. */
@@ -14,14 +13,10 @@ export interface Pull {
   readonly endedAt: number | undefined;
 }
 
-const jobNameLabel = "batch.kubernetes.io/job-name";
-
 /** A shorter pull delays no wait, and needs no line. */
 const slowMilliseconds = 5000;
 /** The first retry may follow a broken connection. Later ones would hide a registry that is unreachable, or that stalls. */
 const attempts = 2;
-/** The longest pause before a kubelet restarts a container that has crashed. */
-const backOffMilliseconds = 300_000;
 
 /** A kubelet does not update a pod's status during a pull, so a retry still shows the failure before it. */
 const waitingReasons = ["ContainerCreating", "PodInitializing", "ErrImagePull", "ImagePullBackOff"];
@@ -49,32 +44,6 @@ export async function readPulls(pods: readonly KubeObject[], listings: Listings)
   return (await Promise.all(pods.map(read))).flat();
 }
 
-/**
- * The slow pulls in the namespaces of a rollout's objects. Those of other Jobs are left out, as cron jobs would never stop extending a wait.
- *
- * @param listed pods that are already read: all of their namespaces
- * @param needsEnded whether to read the events of running pods too
- */
-export async function readRolloutPulls(
-  listings: Listings,
-  listed: readonly KubeObject[],
-  objects: readonly ObjectIdentity[],
-  needsEnded: boolean,
-): Promise<Pull[]> {
-  const byNamespace = Map.groupBy(listed, ({ metadata }) => metadata.namespace);
-  const namespaces = [...new Set(objects.flatMap(({ namespace }) => namespace ?? []))];
-  const pods = await Promise.all(
-    namespaces.map(async (name) => byNamespace.get(name) ?? (await listings.list("pods", "-n", name)) ?? []),
-  );
-  const jobs = new Set(objects.flatMap(({ kind, name }) => (kind === "Job" ? name : [])));
-  const isOfOtherJob = ({ metadata: { labels = {} } }: KubeObject) =>
-    jobNameLabel in labels && !jobs.has(labels[jobNameLabel] ?? "");
-  return readPulls(
-    pods.flat().filter((pod) => !isOfOtherJob(pod) && (needsEnded || mayBePulling(pod))),
-    listings,
-  );
-}
-
 /** The slow pulls that the events of a pod tell of. */
 export function slowPulls(events: readonly LiveEvent[]): Omit<Pull, "pod">[] {
   const starts = events.filter(({ reason, count = 1 }) => reason === "Pulling" && count <= attempts);
@@ -91,24 +60,4 @@ export function slowPulls(events: readonly LiveEvent[]): Omit<Pull, "pod">[] {
   });
 }
 
-/** What to show for a workload that has a pod in one of these pulls. */
-export function pullText(workload: KubeObject, pulls: readonly Pull[]): string | undefined {
-  const pull = pulls.find(({ pod }) => selects(workload, pod));
-  return pull && `pulling ${pull.image}`;
-}
-
 export const isActive = ({ endedAt }: Pick<Pull, "endedAt">): boolean => endedAt === undefined;
-
-/**
- * Seconds since the last of these pulls has ended: 0 during a pull, and Infinity without any.
- *
- * @param hasCrashed whether a container has crashed meanwhile, as one does whose database is still being pulled. Its kubelet's pause before
- * the next start can be as long as the pull, and does not count.
- */
-export function secondsSincePull(pulls: readonly Pull[], hasCrashed: boolean = false): number {
-  const now = Date.now();
-  const ends = pulls.map(
-    ({ startedAt, endedAt = now }) => endedAt + (hasCrashed ? Math.min(endedAt - startedAt, backOffMilliseconds) : 0),
-  );
-  return Math.max(0, now - Math.max(...ends)) / 1000;
-}

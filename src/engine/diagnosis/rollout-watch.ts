@@ -11,7 +11,8 @@ import { type Cause, type ServiceNamespaces, settingOf, subjectOf } from "./caus
 import { diagnose, type Diagnosis, diagnosisOf, linesOf } from "./diagnose.ts";
 import { Evidence } from "./evidence.ts";
 import { probeSeconds } from "./probes.ts";
-import { isActive, type Pull, readRolloutPulls, secondsSincePull } from "./pulls.ts";
+import { isActive, type Pull } from "./pulls.ts";
+import { readRolloutPulls, secondsSincePull } from "./rollout-pulls.ts";
 import { preemptForJobs } from "../kubernetes/preempt.ts";
 import { isPostgresCluster } from "../../plan/objects/index.ts";
 

@@ -3,7 +3,7 @@ import type { PlatformName } from "../enums/index.ts";
 import type { ServiceKeys, Slice, StackKeys } from "../../config/schema/slice.ts";
 import { type LoadBalancerSources, loadBalancerWarnings } from "./load-balancers.ts";
 import { ciliumWarnings, type MeshInputs, meshProblems } from "./recorded-mesh.ts";
-import { platformAt } from "./platforms.ts";
+import { platformAt } from "./docker-desktop.ts";
 import type { ClusterRecord } from "./record.ts";
 
 /** Service settings that depend on cluster features. */

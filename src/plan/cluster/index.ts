@@ -5,13 +5,6 @@ export { apiPortsOf, ciliumSettings, classesOf, enforcerOf, hasDockerLogs, minor
 export { loadBalancersOf, type LoadBalancerSources, sharesAddresses } from "./load-balancers.ts";
 export { type ClasslessClaims, clusterProblems, clusterWarnings } from "./cluster-checks.ts";
 export { istiodOf, withoutCni } from "./recorded-mesh.ts";
-export {
-  cniDirectoriesOf,
-  dockerDesktopContext,
-  istioProfileOf,
-  limitsCriticalPods,
-  nodePools,
-  platformAt,
-  platformOf,
-} from "./platforms.ts";
+export { cniDirectoriesOf, istioProfileOf, limitsCriticalPods, nodePools, platformOf } from "./platforms.ts";
+export { dockerDesktopContext, platformAt } from "./docker-desktop.ts";
 export type { ClusterRecord, RecordedIstio } from "./record.ts";

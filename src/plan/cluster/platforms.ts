@@ -40,14 +40,6 @@ export function platformOf(signs: PlatformSigns): PlatformName | undefined {
   return hasImage("Docker Desktop") ? "docker-desktop" : undefined;
 }
 
-export const dockerDesktopContext = /^docker-(for-)?desktop$/;
-
-/** The recorded platform, unless the context tells kind from Docker Desktop better: their nodes can be alike, and a record can be older. */
-export function platformAt(context = "", recorded: PlatformName | undefined): PlatformName | undefined {
-  if (dockerDesktopContext.test(context)) return "docker-desktop";
-  return recorded === "docker-desktop" && context.startsWith("kind-") ? "kind" : recorded;
-}
-
 /** Host directories of the CNI plugins and their configuration, where they differ from the defaults. */
 const cniDirectories: Partial<Record<PlatformName, { readonly binDir?: string; readonly confDir?: string }>> = {
   gke: { binDir: "/home/kubernetes/bin" },
