@@ -17,7 +17,9 @@ describe.skipIf(isMissing(promtool))("promtool", () => {
     const file = join(temporaryDirectory(), "rules.yaml");
     const rules = expressions.map((expr, index) => ({ record: `r${index}`, expr }));
     writeFileSync(file, JSON.stringify({ groups: [{ name: "g", rules }] }));
-    const { stdout, stderr } = spawnSync(promtool, ["check", "rules", "--lint=none", file], { encoding: "utf8" });
+    // Its messages exceed the default buffer, and an expression whose message is cut off would count as accepted.
+    const options = { encoding: "utf8", maxBuffer: 2 ** 26 } as const;
+    const { stdout, stderr } = spawnSync(promtool, ["check", "rules", "--lint=none", file], options);
     const refused = new Set([...(stdout + stderr).matchAll(/rule \d+, "r(\d+)"/g)].map(([, index]) => Number(index)));
     return expressions.map((_, index) => refused.has(index));
   }
