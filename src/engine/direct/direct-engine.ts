@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { takeLock } from "../../system/lock.ts";
 import type { ConfirmDeletion, Engine, Outputs, RemovalGuard, UpOptions } from "../engine.ts";
 import type { Session } from "../session/session.ts";
 import { down } from "./direct-down.ts";
@@ -27,9 +28,12 @@ export class DirectEngine implements Engine {
   }: UpOptions): Promise<UpResult> {
     const session = this.#session;
     const { confirm, targets = [], hasNoHostSteps = false } = session;
+    using _lock = takeLock(session.workspace, session.config.stack);
+    // A run without a terminal also mirrors and signs the images of an unchanged stack.
+    const mayEndEarly = confirm !== undefined || expectsNoChange;
     const seen =
-      confirm !== undefined || targets.length > 0 || expectsNoChange || !(hasNoHostSteps || repairsHosts)
-        ? await lookAhead({ ...session, history: hooks.history }, repairsHosts)
+      mayEndEarly || targets.length > 0 || !(hasNoHostSteps || repairsHosts)
+        ? await lookAhead({ ...session, history: hooks.history }, { repairsHosts, mayEndEarly })
         : {};
     if (targets.length === 0) await beforeHostSteps();
     if (seen.settled !== undefined) {
@@ -38,7 +42,7 @@ export class DirectEngine implements Engine {
     }
     const recent = seen.recent ?? (await readAhead(session));
     await mirrorImages();
-    return up({ ...session, ...hooks, recent });
+    return await up({ ...session, ...hooks, recent });
   }
 
   preview(json: boolean, expectsNoChange?: boolean): Promise<object | undefined> {

@@ -1,4 +1,3 @@
-import { takeLock } from "../../system/lock.ts";
 import type { Counts, Outputs, Rollout } from "../engine.ts";
 import { applyPlan, isEmptyPlan, recordInventory } from "./apply.ts";
 import type { ChangePlan } from "../planner/changes.ts";
@@ -35,7 +34,6 @@ export interface UpResult {
 
 /** Deploys a stack: images and host steps while the program runs, then its objects, wave by wave, until all are ready. */
 export async function up(session: Session): Promise<UpResult> {
-  using _lock = takeLock(session.workspace, session.config.stack);
   const evaluation = await evaluate(session, "up");
   session.enforcePolicy?.(evaluation.objects, session.log, changedSteps(evaluation).length > 0);
   await session.ready;

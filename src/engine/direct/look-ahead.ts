@@ -27,14 +27,20 @@ export interface Seen {
   readonly settled?: UpResult | undefined;
 }
 
+interface LookAheadOptions {
+  /** Whether refusals wait until the host steps have run. */
+  readonly repairsHosts: boolean;
+  /** Whether a run that has nothing to change ends with this check. */
+  readonly mayEndEarly: boolean;
+}
+
 /**
  * Checks whether an `up` can start before anything is created: images and host steps come before the objects, and would
  * already be done when those are refused, or when the user declines the loss of data. Changes nothing.
  *
- * @param repairsHosts whether refusals wait until the host steps have run
  * @throws what `up` would refuse, if the user declines, or if targets cannot be deployed separately
  */
-export async function lookAhead(session: Session, repairsHosts = false): Promise<Seen> {
+export async function lookAhead(session: Session, { repairsHosts, mayEndEarly }: LookAheadOptions): Promise<Seen> {
   const { confirm, targets = [] } = session;
   // `up` prints all of this again, unless it ends here.
   const lines: string[] = [];
@@ -48,7 +54,8 @@ export async function lookAhead(session: Session, repairsHosts = false): Promise
     throw error;
   });
   await confirm?.(losses);
-  if (settled !== undefined) for (const line of [...lines, nothingToChange(settled.evaluation)]) session.log(line);
+  if (settled === undefined || !mayEndEarly) return { recent };
+  for (const line of [...lines, nothingToChange(settled.evaluation)]) session.log(line);
   return { recent, settled };
 }
 

@@ -65,7 +65,9 @@ export function withShortGracePeriod(
     const template = templateOf(object);
     if (!servingKinds.has(object.kind) || template.spec === undefined) return desired;
     const { containers } = template.spec;
-    if (!containers.some(({ image = "" }) => built.some((name) => image.includes(name)))) return desired;
+    // In a preview, an image that is yet to be built has no name.
+    const isBuilt = (image: unknown) => typeof image !== "string" || built.some((name) => image.includes(name));
+    if (!containers.some(({ image = "" }) => isBuilt(image))) return desired;
     const pod = {
       ...template.spec,
       terminationGracePeriodSeconds: 1,

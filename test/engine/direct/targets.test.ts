@@ -22,6 +22,7 @@ import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-
 import { applyGuarded } from "../../support/apply-guarded.ts";
 
 const home = plainHome("dev");
+const onTerminal = { repairsHosts: false, mayEndEarly: true };
 const metadata = { labels: { "quorum.dev/stack": "dev" } };
 const made = (kind: string, name: string, more: Record<string, unknown> = {}) =>
   object(kind, name, { namespace: "apps", metadata, ...more });
@@ -184,7 +185,7 @@ test("up prompts about data loss before it creates anything", async () => {
     asked.push(losses.map(({ object: { name } }) => name));
     return Promise.reject(new Error("no"));
   };
-  expect(await failureOf(() => lookAhead({ ...session(), confirm }))).toBe("no");
+  expect(await failureOf(() => lookAhead({ ...session(), confirm }, onTerminal))).toBe("no");
   expect(asked).toEqual([["uploads"]]);
 });
 
@@ -193,12 +194,14 @@ test("on a terminal, a refusal ends an up before it prompts or creates anything"
     throw new Error("refused");
   };
   const confirm = () => Promise.reject(new Error("prompted"));
-  expect(await failureOf(() => lookAhead({ ...session(), confirm, enforcePolicy }))).toBe("refused");
+  expect(await failureOf(() => lookAhead({ ...session(), confirm, enforcePolicy }, onTerminal))).toBe("refused");
 });
 
 test("a target that matches nothing fails an up before it creates anything", async () => {
   const targets = [readTarget("ConfigMap/none")];
-  expect(await failureOf(() => lookAhead({ ...session(), targets }))).toMatch(/^--target is "ConfigMap\/none"/);
+  expect(await failureOf(() => lookAhead({ ...session(), targets }, onTerminal))).toMatch(
+    /^--target is "ConfigMap\/none"/,
+  );
 });
 
 test("an up with nothing to do ends early, and reports it", async () => {
@@ -206,7 +209,7 @@ test("an up with nothing to do ends early, and reports it", async () => {
   const managedFields = [{ manager: "quorum", operation: "Apply", fieldsV1: {} }];
   const live = { ...settings, metadata: { ...settings.metadata, managedFields } };
   const there = { ...session(live), log: (line: string) => output.push(line) };
-  expect((await lookAhead(there)).settled).toMatchObject({ outputs: { count: 1 } });
+  expect((await lookAhead(there, onTerminal)).settled).toMatchObject({ outputs: { count: 1 } });
   expect(output.at(-1)).toBe("nothing to change: 1 object, 0 host steps");
-  expect((await lookAhead(session())).settled).toBeUndefined();
+  expect((await lookAhead(session(), onTerminal)).settled).toBeUndefined();
 });

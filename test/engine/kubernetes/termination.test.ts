@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { unknown } from "../../../src/engine/runtime/registration.ts";
 import { SlowTerminations, withShortGracePeriod } from "../../../src/engine/kubernetes/termination.ts";
 import type { DesiredObject } from "../../../src/engine/runtime/objects.ts";
 import { LiveImages } from "../../../src/engine/direct/live-images.ts";
@@ -62,4 +63,14 @@ test.each([
   const slow = new SlowTerminations();
   const lines = [0, 20_000].flatMap((now) => slow.observe([daemonSet], [{ ...object("Pod", "web"), metadata }], now));
   expect(lines).toHaveLength(times);
+});
+
+test("a pod whose image is yet to be built gets the short grace period too", () => {
+  const object = {
+    kind: "Deployment",
+    metadata: { name: "web" },
+    spec: { template: { spec: { containers: [{ image: unknown }] } } },
+  };
+  const [after] = withShortGracePeriod([{ object } as unknown as DesiredObject], [{ reference: "other:1" }]);
+  expect(after?.object["spec"]).toHaveProperty("template.spec.terminationGracePeriodSeconds", 1);
 });
