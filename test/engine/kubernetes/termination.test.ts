@@ -71,6 +71,9 @@ test("a pod whose image is yet to be built gets the short grace period too", () 
     metadata: { name: "web" },
     spec: { template: { spec: { containers: [{ image: unknown }] } } },
   };
-  const [after] = withShortGracePeriod([{ object } as unknown as DesiredObject], [{ reference: "other:1" }]);
+  const [after] = withShortGracePeriod(
+    [{ object } as unknown as DesiredObject],
+    [{ reference: `other@sha256:${"1".repeat(64)}` }],
+  );
   expect(after?.object["spec"]).toHaveProperty("template.spec.terminationGracePeriodSeconds", 1);
 });
