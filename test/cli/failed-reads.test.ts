@@ -58,3 +58,18 @@ test.each(["up", "credentials revoke deploy"])(
     expect(code).not.toBe(0);
   },
 );
+
+test.each(["status", "history", "up"])("%s names the renewal of a server's expired certificate", async (command) => {
+  failWith(expired);
+  fakeProgram("ssh", "echo 'Permission denied (publickey).' >&2; exit 255");
+  const controlPlane = {
+    ...{ mode: "kubeadm", clusterName: "shop", kubernetesVersion: "1.37.2", ssh: { agent: true } },
+    hosts: { a: { address: "192.0.2.1" } },
+  };
+  const { code, text } = await run(`${command} --stack shop`, {
+    "Pulumi.shop.yaml": { controlPlane, services: stack.services, monitoring: { prometheus: { enabled: false } } },
+    ".quorum/shop.kubeconfig": "{}",
+  });
+  expect(text).toMatch(/has expired.*npx quorum control-plane renew --stack shop/);
+  expect(code).not.toBe(0);
+});

@@ -55,3 +55,26 @@ test("a development stack gets no advice for production, a pipe of edition 3 all
     /deleted, 3 kept\n.*\n {2}kubectl --context team delete namespace\/apps-baseline namespace\/monitoring\n.*including those of others\n$/,
   );
 });
+
+test("up has a line for each job and service that changes, and only --verbose names waves", async () => {
+  await fakeKubectl();
+  const image = `busybox@sha256:${"a".repeat(64)}`;
+  const up = async (version: string, flags = "") => {
+    const web = { image, port: 8080, replicas: 2, env: { VERSION: version }, calls: version === "1" ? ["db"] : [] };
+    const { code, text } = await runInClone(`up --stack dev${flags}`, {
+      "Pulumi.dev.yaml": {
+        ...{ edition: 4, platform: "shared", controlPlane: { mode: "existing", context: "team" } },
+        monitoring: { prometheus: { enabled: false } },
+        services: { web, db: { image, port: 5432 } },
+        jobs: { migrate: { like: "web", command: ["migrate"], before: ["web"] } },
+      },
+    });
+    expect(code, text).toBe(0);
+    return text;
+  };
+  expect(await up("1", " --verbose")).toMatch(/^\+ .*apps\/web$[^]*^wave 1 of \d+: \d+ objects?$/m);
+  const text = await up("2");
+  expect(text).toContain("~ migrate and web may no longer call db");
+  expect(text).toMatch(/✔ job migrate +succeeded[^]*✔ web +2\/2 ready +\d/);
+  expect(text).not.toMatch(/^(?!advisory: ).*(NetworkPolicy|Deployment|✔ db|wave)/m);
+});

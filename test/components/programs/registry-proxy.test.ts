@@ -47,5 +47,5 @@ test.each([
   `${own}%2f..%2f..%2f..%2f..%2fquorum%2fweb`,
 ])("%s is denied", async (repository) => {
   const [response] = (await once(get(proxy, { path: `/v2/${repository}/tags/list` }), "response")) as [IncomingMessage];
-  expect(response.resume().statusCode).toBe(403);
+  expect([response.statusCode, await text(response)]).toEqual([403, expect.stringContaining('"DENIED"')]);
 });

@@ -81,8 +81,12 @@ describe.skipIf(isMissing(join(resticDirectory, "restic")))("the backup script",
     expect(refused.code).toBe(newVolumeExitCode);
     expect(snapshots()).toEqual(before);
 
-    expect((await run("restore")).code).toBe(untouchedExitCode);
-    await succeed("restore", { OVERWRITE: "yes" });
+    expect(await run("restore")).toEqual({
+      code: untouchedExitCode,
+      said: expect.stringContaining("the volume is not empty (orders"),
+    });
+    expect(await succeed("restore", { OVERWRITE: "yes" })).toContain("the restored files match the snapshot");
+    expect(await succeed("list")).toContain("before-restore");
     expect(read()).toBe("the only copy");
     expect(await succeed("backup")).toContain("saved the files");
   });
@@ -199,10 +203,33 @@ describe.skipIf(isMissing(join(resticDirectory, "restic")))("the backup script",
     writeFileSync(at("volume", "later"), "written by the service");
     // Programs such as tar give a new file an old time.
     utimesSync(at("volume", "later"), 0, 0);
-    await succeed("restore");
+    expect(await succeed("restore")).toMatch(/resuming an incomplete restore[^]*restoring snapshot/);
     expect(read()).toBe("of the backup");
     const saved = await restic("dump", "--tag", "before-restore,resumed", "latest", "later");
     expect(saved.stdout).toBe("written by the service");
+  });
+
+  it("names a wrong password", async () => {
+    const { run, at } = openRepository();
+    writeFileSync(at("password"), "another password");
+    expect(await run("check")).toEqual({
+      code: untouchedExitCode,
+      said: expect.stringContaining("the password of quorum:backup is wrong for this repository"),
+    });
+  });
+
+  it("names a damaged repository, and deletes no backup of it", async () => {
+    const { run, succeed, write, damage, snapshots } = openRepository();
+    write(large());
+    await succeed("backup");
+    const before = snapshots();
+    damage("two wrong bytes");
+    expect(await run("check")).toEqual({ code: 1, said: expect.stringContaining("the repository is damaged: ") });
+    expect(await run("backup", { CHECK_PERCENT: "100" })).toEqual({
+      code: 1,
+      said: expect.stringContaining("the repository is damaged, so no backup is deleted"),
+    });
+    expect(snapshots()).toEqual(expect.arrayContaining(before));
   });
 
   it("fails once after the repository was lost, and saves the volume all the same", async () => {

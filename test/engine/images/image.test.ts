@@ -15,6 +15,7 @@ import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
 import { setRebuilds } from "../../../src/config/rebuilds.ts";
+import { displayTasks } from "../../../src/system/progress.ts";
 
 const digest = `sha256:${"a".repeat(64)}`;
 
@@ -98,6 +99,16 @@ describe("an image", () => {
     );
     expect(pushes).toEqual([expect.stringMatching(/^push .*:ctx-[0-9a-f]{40}$/), `push ${host}/quorum/app:dev`]);
     expect(read(workspace, "docker.env")).toContain("BUILDKIT=0 HOST=unix:///run/x.sock");
+  });
+
+  test("is shown as built", async () => {
+    const workspace = checkout();
+    const host = await registry(pushedTags(workspace));
+    fakeProgram("docker", docker(workspace));
+    const finish = vi.fn();
+    using _ = displayTasks({ isTerminal: false, show: vi.fn(), finish, close: vi.fn() });
+    await maker(workspace).maker.make(image(host));
+    expect(finish.mock.calls).toMatchObject([[{ name: "image app", state: "done", text: "built" }]]);
   });
 
   test("is built in the daemon's default build network, unless it specifies one", async () => {

@@ -37,6 +37,7 @@ it.each([
     now,
   );
   log.mockRestore();
+  expect(lines[0]).toContain(`db/data  last success ${ago(backup) ?? "never"}  `);
   expect(lines.filter((line) => line.includes("OVERDUE")).map((line) => line.split("  ")[0])).toEqual(overdue);
   expect(code).toBe(overdue.length);
 });

@@ -174,6 +174,17 @@ test("after a handover, only the hosts change; the Pulumi CLI is refused before 
   expect(hasChangedHosts()).toBe(false);
 });
 
+test("after a handover, history and rollback point to Git, and change nothing", async () => {
+  const { cluster, writes, run, ofKind, releases } = await liveStack();
+  const managedFields = [{ manager: "argocd-controller", operation: "Apply" }];
+  cluster.put(...ofKind("NetworkPolicy").map((each) => ({ ...each, metadata: { ...each.metadata, managedFields } })));
+  cluster.remove(...releases());
+  expectOutput(await run("history", {}), "Argo CD delivers stack live, so its history is the Git log of live");
+  const { code, text } = await run("rollback", {});
+  expect(text).toMatch(/Argo CD delivers stack live; .*git revert COMMIT/);
+  expect([code, writes]).toEqual([1, []]);
+});
+
 /** Installs a fake Pulumi CLI. @returns the stack file of its last `up` */
 function recordingPulumi(): () => string {
   const copy = join(temporaryDirectory(), "stack.yaml");

@@ -29,7 +29,7 @@ test.each([
   expect(pods.awaited(1000)).toEqual(["worker"]);
   pods.see(event("worker", 30, terminated));
   const warning: unknown = expect.stringMatching(
-    /killed after its grace period of 30 s.*services.worker.gracePeriodSeconds/,
+    /an old pod of worker was killed after its grace period of 30 s.*quorum:services.worker.gracePeriodSeconds/,
   );
   expect([pods.awaited(31_000), pods.lines(31_000)]).toEqual([[], Array.from({ length: count }, () => warning)]);
 });
@@ -39,4 +39,12 @@ test("neither a server nor a long grace period is waited for, and only the worke
   pods.see(event("web", 30));
   pods.see(event("worker", 600));
   expect([pods.awaited(1000), pods.lines(1000)]).toEqual([[], [expect.stringContaining("worker is still finishing")]]);
+});
+
+test("a server that exits in time is not named beside a worker that is killed", () => {
+  const pods = new OldPods(services);
+  for (const service of ["web", "worker"]) pods.see(event(service, 30));
+  pods.see(event("web", 30, { exitCode: 143, reason: "Error", finishedAt: time(1) }));
+  pods.see(event("worker", 30, { exitCode: 137, reason: "Error", finishedAt: time(30) }));
+  expect(pods.lines(31_000)).toEqual([expect.stringContaining("an old pod of worker was killed")]);
 });

@@ -32,7 +32,11 @@ it.each([
   ["a healthy server", node({}), []],
   ["a filling disk", node({ disk }), [`${usage}; delete data, or enlarge the disk`]],
   ["pressure without a report", node(undefined, "True"), [`a has disk pressure; ${cure}`]],
-  ["a new kernel", node({ outdatedBoot: "boot-2" }), [expect.stringContaining("restart --needed --stack shop")]],
+  [
+    "a new kernel",
+    node({ outdatedBoot: "boot-2" }),
+    [expect.stringMatching(/need a reboot; .*restart --needed --stack shop/)],
+  ],
   ["a server that has just rebooted", node({ outdatedBoot: "boot-1" }), []],
   ["an old server", node({}, "False", "v1.34.3"), [expect.stringContaining(`quorum's ${shipped.slice(1)};`)]],
   [
@@ -94,7 +98,7 @@ const runInClone = installedCopy();
 
 it("up and status name a full disk, and lead to a command that works without the API", async () => {
   const { cluster } = await fakeKubectl();
-  const report = `quorum-operation\ndisk ${JSON.stringify(disk)}\nfile 2048 /srv/old dump\nresult full 0\n`;
+  let report = `quorum-operation\ndisk ${JSON.stringify(disk)}\nfile 2048 /srv/old dump\nresult full 0\n`;
   await fakeSsh((_, script) => (script.includes("end_with") ? { code: 0, text: report } : undefined));
   fakeProgram("ssh-keygen", "");
   const hosts = { a: { address: "192.0.2.11" } };
@@ -122,4 +126,10 @@ it("up and status name a full disk, and lead to a command that works without the
       code: 1,
       text: expect.stringMatching(expected),
     });
+
+  report = report.replace("full 0", "freed 2048");
+  expect(await run("control-plane free-disk --delete /srv/dump --yes")).toMatchObject({
+    code: 0,
+    text: expect.stringMatching(/^deleted \/srv\/dump$[^]*^a has 2.0 GiB free, and starts pods again; /m),
+  });
 });

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { tenantLoginScript } from "../../../src/plan/control-plane/steps/credentials.ts";
 import { BareHost } from "../../plan/control-plane/bare-host.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
@@ -40,8 +41,19 @@ test.each(["new staging --host root@192.0.2.11", "up --stack live", "control-pla
     };
     const { code, text, root } = await runInClone(line, { "Pulumi.live.yaml": stack, Dockerfile: "FROM scratch\n" });
     expect(text).toContain("(192.0.2.11) already runs stack live of first-app in cluster shop-live");
+    expect(text).toContain("or share it: once that stack is deployed with this release");
     expect([code, writes, host.has("built"), scripts.join().includes("quorum-step")]).toEqual([1, [], false, false]);
     for (const file of [".quorum/live.kubeconfig", "Pulumi.staging.yaml"])
       expect(existsSync(join(root, file))).toBe(false);
   },
 );
+
+test("a tenant of a server without a cluster is told to deploy the owner first", () => {
+  const host = new BareHost();
+  onTestFinished(() => host.remove());
+  const script = tenantLoginScript("kubernetes-admin@shop-live", { address: "192.0.2.11" }, "ssh:author");
+  expect(host.run(script)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("192.0.2.11 has no cluster; deploy the stack that owns it first"),
+  });
+});

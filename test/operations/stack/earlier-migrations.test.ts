@@ -23,8 +23,13 @@ async function interrupted(phase: "Running" | "Pending") {
   const [job] = jobs() as [StoredObject];
   const { name, namespace = "" } = job.metadata;
   const labels = { ...job.metadata.labels, "batch.kubernetes.io/job-name": name };
-  const pod = { kind: "Pod", metadata: { name: `${name}-a`, namespace, labels }, spec: { containers: [] } };
-  cluster.put({ ...job, status: {} }, { ...pod, status: { phase } });
+  const pod = {
+    kind: "Pod",
+    metadata: { name: `${name}-a`, namespace, labels },
+    spec: { containers: [{ name: "migrate" }] },
+  };
+  const containerStatuses = phase === "Running" ? [{ name: "migrate", containerID: "1", state: { running: {} } }] : [];
+  cluster.put({ ...job, status: {} }, { ...pod, status: { phase, containerStatuses } });
   writes.length = 0;
   const end = () => cluster.put(job, { ...pod, status: { phase: "Succeeded" } });
   return { cluster, writes, run, name, end, names: () => jobs().map(({ metadata }) => metadata.name) };
@@ -45,6 +50,7 @@ test("up and rollback neither replace nor delete a migration that runs, also aft
   // The migration ends once the command has seen it run.
   const answer = cluster.kubectl.bind(cluster);
   vi.spyOn(cluster, "kubectl").mockImplementation((args, input) => {
+    if (args.includes("logs")) return { code: 0, text: `${new Date().toISOString()} still migrating\n` };
     const response = answer(args, input);
     if (args.includes("pods") && args.includes("quorum.dev/job")) end();
     return response;
@@ -52,6 +58,7 @@ test("up and rollback neither replace nor delete a migration that runs, also aft
   const { code, text } = await run("up", "3");
   expect([code, names().length, names().includes(name)], text).toEqual([0, 1, false]);
   expect(text).toContain("waiting for the job migrate of an earlier deployment");
+  expect(text).toContain("migrate | still migrating");
 }, 300_000);
 
 test("a migration whose pod does not start is deleted before its successor is created", async () => {

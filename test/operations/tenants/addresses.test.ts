@@ -68,10 +68,13 @@ test("nothing holds back the certificate of a name without a record, and status 
   const outputs = [first, await asTenant("up")];
   expect(holds()).toEqual([]);
   for (const output of outputs) expect(output.match(/create the DNS record|follows by itself/g)).toHaveLength(2);
+  expect(outputs[1]).toContain("once DNS is right, HTTPS for forum.example.com follows by itself");
   const advice = (name: string) =>
     `create the DNS record: ${name} A ${oldAddress}; the certificate then follows by itself`;
   expect(await asOwner("status")).toContain(advice("shop.example.com"));
-  expect(await asTenant("status")).toContain(advice("forum.example.com"));
+  const status = await asTenant("status");
+  expect(status).toContain("the certificate of https://forum.example.com in Secret staging/");
+  expect(status).toContain(advice("forum.example.com"));
 
   records["shop.example.com"] = [oldAddress];
   const metadata = { name: "web", namespace: "apps" };
@@ -82,6 +85,20 @@ test("nothing holds back the certificate of a name without a record, and status 
     status: { reason: "port closed" },
   });
   expect(await asOwner("status")).toMatch(/has yet to issue it: port closed$/m);
+});
+
+test("new names the server's address for the hostname of another stack", async () => {
+  const { cluster } = await sharedServer();
+  const offer = JSON.stringify(cluster.objects.find(({ metadata }) => metadata.name === "quorum-preemptible"));
+  await fakeSsh((_, script) =>
+    script.includes("quorum-preemptible")
+      ? { code: 0, text: `quorum-operation\nkubernetes-admin@shop\n${offer}\n` }
+      : undefined,
+  );
+  const { text } = await quorum("new staging --from live --domain staging.example.com", {
+    "Pulumi.live.yaml": owner(oldAddress),
+  });
+  expect(text).toContain(`create DNS records for staging.example.com (A ${oldAddress})`);
 });
 
 test("status says that a held order needs up, which ends the hold of an earlier release", async () => {

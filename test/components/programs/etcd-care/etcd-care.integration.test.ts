@@ -20,8 +20,11 @@ import { chooseArchive, drill, sourceOf } from "../../../../components/programs/
 import { bump, etcdClient, scratchEtcd } from "../../../../components/programs/etcd-care/etcd.mjs";
 import { archivesOf, openStore } from "../../../../components/programs/etcd-care/store.mjs";
 import { archiveSource, openArchive } from "../../../../src/operations/backup/etcd-archive.ts";
+import { packageRoot } from "../../../../src/system/paths.ts";
+import { runProcess } from "../../../../src/system/process.ts";
 import { temporaryDirectory } from "../../../support/temporary-files.ts";
 import { freePort } from "../../../support/free-port.ts";
+import { hasNamespaces, isolated, module } from "../../../support/linux-namespaces.ts";
 import { isMissing } from "../../../support/missing-program.ts";
 import { guidePolicy, serveBucket, versitygw, withoutDeletion } from "../../../support/stores.ts";
 import { lacksEtcd, programs, RealEtcd } from "./real-etcd.ts";
@@ -82,6 +85,9 @@ function world(etcd: Pick<RealEtcd, "endpoints">, directory: string, remote?: st
   };
 }
 
+/** What the programs have logged in this process. */
+const said = (): string => vi.mocked(console.log).mock.calls.flat().join("\n");
+
 /** An etcdctl that saves damaged snapshots. */
 function cuttingPrograms(damage: string) {
   const etcdctl = join(temporaryDirectory(), "etcdctl");
@@ -116,6 +122,7 @@ describe.skipIf(lacksEtcd())("with a real etcd", () => {
     expect(archive.name).toMatch(/^care-20261123T110000Z-\d+\.tar\.age$/);
     const file = join(here.storeFolder, archive.name);
     const stored = readFileSync(file);
+    expect(said()).toMatch(/^saving http\S+ [^]*: verified\n[^]*^stored care-\d{8}T\d{6}Z-\d+\.tar\.age, \d+ bytes/m);
     for (const secret of ["the key of the authority", "/registry/thing/8", "snapshot.db"])
       expect(stored.includes(secret)).toBe(false);
 
@@ -134,6 +141,39 @@ describe.skipIf(lacksEtcd())("with a real etcd", () => {
     const source = archiveSource(join(here.storeFolder, archive.name), here.keyFile);
     const ports = { port: await freePort(), peer: await freePort() };
     expect((await drill({ source, programs, work: temporaryDirectory(), ports })).snapshot.keys).toBe(299);
+    expect(said()).toMatch(/^restored: revision, keys and hash match.*\nrestored as recover does it/m);
+  });
+
+  it("the backup program lists each archive with its time and size", async () => {
+    const { archive } = await here.newest();
+    const program = join(packageRoot, "components/programs/etcd-care/backup.mjs");
+    const env = { SETTINGS: JSON.stringify(here.settings), STORE_FOLDER: here.storeFolder };
+    const { stdout } = await runProcess(process.execPath, [program, "list"], { env });
+    expect(stdout).toContain(`${archive.name}  of 2026-11-23T11:00:00`);
+    expect(stdout).toContain(`299 keys  ${readFileSync(join(here.storeFolder, archive.name)).length} bytes`);
+  });
+
+  // These drills have fixed ports, and the Job takes etcd's programs from /usr/local/bin of any process that it sees.
+  it.skipIf(!hasNamespaces)("the drill's Job and the drill on this machine say how they have ended", async () => {
+    const { archive } = await here.newest();
+    const onThisMachine = `import { drillLocally } from "${packageRoot}/src/operations/backup/etcd-backup.ts";
+await drillLocally("/media/store/${archive.name}", "${here.keyFile}");`;
+    const output = isolated(
+      `cp ${process.execPath} /media/node; cp -r ${here.storeFolder} ${here.settings.state} /media
+mount -t tmpfs tmpfs /usr/local/bin; ln -s ${Object.values(programs).join(" ")} /usr/local/bin
+job() { /media/node ${packageRoot}/components/programs/etcd-care/drill.mjs 2>&1; }
+job
+${module(onThisMachine).replace(process.execPath, "/media/node")}
+sed -i -E 's/"sha256": "[0-9a-f]{8}/"sha256": "00000000/' /media/store/${archive.name}.json
+job || echo "exit code $?"`,
+      {
+        SETTINGS: JSON.stringify({ cluster, state: "/media/state", work: "/media/work", metrics: "/media" }),
+        STORE_FOLDER: "/media/store",
+        TMPDIR: "/media",
+      },
+    );
+    expect(output).toMatch(/^restored as recover does it.*\nthe drill succeeded$[^]*^the drill succeeded: 299 keys/m);
+    expect(output).toMatch(/^restore-drill: the archive differs from what was stored.*\nexit code 1$/m);
   });
 
   it.each([
@@ -252,7 +292,7 @@ describe.skipIf(lacksEtcd())("with a real etcd", () => {
     const body = JSON.stringify({ action: "ACTIVATE", memberID, alarm });
     expect((await fetch(`${endpoint}/v3/maintenance/alarm`, { method: "POST", body })).status).toBe(200);
     expect((await world(three, join(root, alarm)).backUp({ endpoints: [endpoint, ...three.endpoints] })).keys).toBe(30);
-    const output = vi.mocked(console.log).mock.calls.flat().join("\n");
+    const output = said();
     expect(output.includes(`saving ${endpoint} `)).toBe(says === undefined);
     if (says !== undefined) expect(output).toMatch(says);
   });

@@ -98,6 +98,7 @@ describe("maintenance", () => {
     const done = await run();
     expect(log).toEqual(["m1", "m2", "m0"]);
     expect(done.get("m0")).toEqual({ before: 500 * mebibyte, after: 100 * mebibyte, needed: true, done: true });
+    expect(console.log).toHaveBeenCalledWith("etcd m0: 500.0 MiB, 100.0 MiB of it in use, leader");
   });
 
   it("skips members that do not need it", async () => {
