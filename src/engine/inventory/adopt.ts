@@ -228,13 +228,16 @@ export function withoutFields(
   return Array.isArray(value) ? Object.values(result) : result;
 }
 
+/** The API server fills in these fields of a list's keys, so a program can omit them. */
+const keyDefaults: Readonly<Record<string, string>> = { protocol: "TCP" };
+
 /** The field or list index that a key of `managedFields` refers to. */
 function partOf(key: string, value: unknown): string | undefined {
   if (key.startsWith("f:")) return key.slice(2);
   if (!key.startsWith("k:") || !Array.isArray(value)) return undefined;
   const desired = Object.entries(parseJson(key.slice(2), "a key of a list") as Record<string, unknown>);
   const index = value.findIndex((item: unknown) =>
-    desired.every(([field, expected]) => child(item, field) === expected),
+    desired.every(([field, expected]) => (child(item, field) ?? keyDefaults[field]) === expected),
   );
   return index === -1 ? undefined : String(index);
 }

@@ -195,6 +195,19 @@ describe("adopting objects that the Pulumi CLI created", () => {
     const after = withoutPulumiFields(live, live, expected);
     expect(after["spec"]).toEqual({ replicas: 2, minReady: 5, containers: [{ name: "a", image: "i" }] });
   });
+
+  test.each([
+    [{ port: 53 }, ["TCP"]],
+    [{ port: 53, protocol: "UDP" }, ["UDP"]],
+  ])("keeps the port %j of the program, whose protocol is TCP by default", (port, protocols) => {
+    const ports = ["TCP", "UDP"].map((protocol) => ({ port: 53, protocol }));
+    const owned = Object.fromEntries(ports.map((key) => [`k:${JSON.stringify(key)}`, { ".": {}, "f:port": {} }]));
+    const managedFields = [{ manager: "pulumi-kubernetes", fieldsV1: { "f:spec": { "f:ports": owned } } }];
+    const service = { ...object("Service", "dns"), metadata: { name: "dns", managedFields }, spec: { ports } };
+    expect(withoutPulumiFields(service, service, { ...service, spec: { ports: [port] } })["spec"]).toEqual({
+      ports: protocols.map((protocol) => ({ port: 53, protocol })),
+    });
+  });
 });
 
 describe("API server rejections", () => {
