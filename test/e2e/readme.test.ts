@@ -52,6 +52,8 @@ test("init and up deploy the app", async () => {
 test("in a backend, pulumi preview shows a change, pulumi up deploys it, and the outputs have its URL", async () => {
   await cli.start("stand-in");
   hello.env = { ...hello.env, ...cli.env, PULUMI_BACKEND_URL: `file://${hello.directory}/..` };
+  // The name of its Job is unknown in the preview of new code.
+  edit({ "jobs/migrate": { like: "hello", command: ["true"], before: ["hello"] } });
   await type(move);
   hello.write({ "server.mjs": hello.read("server.mjs").replace("Hello", "Welcome") });
   edit({ "services/hello/env/NAME": "Pulumi", "services/hello/volumes": { data: volume }, "storage/retain": false });

@@ -1,13 +1,13 @@
-import { isDeepStrictEqual } from "node:util";
 import { runtime } from "@pulumi/pulumi";
-import type { DiffResult, Provider } from "@pulumi/pulumi/provider/provider.js";
+import type { Provider } from "@pulumi/pulumi/provider/provider.js";
 import server from "@pulumi/pulumi/provider/server.js";
 import { binaryPath } from "../../../../src/local/toolchain/programs.ts";
-import { isMapping, mapValues, valueAt } from "../../../../src/plan/util/index.ts";
+import { isMapping, mapValues } from "../../../../src/plan/util/index.ts";
 import { runProcess } from "../../../../src/system/process.ts";
 import { decode } from "../../../../src/engine/runtime/wire-format.ts";
 import { managersOf, transferFields } from "../../../../src/engine/inventory/adopt.ts";
 import type { KubeObject } from "../../../../src/engine/runtime/objects.ts";
+import { diff } from "./kubernetes-diff.ts";
 
 /**
  * Stands in for the releases of Pulumi's Kubernetes provider that are newer than its Go module. It applies objects with kubectl to the
@@ -41,34 +41,6 @@ async function apply(properties: Properties): Promise<{ id: string; outs: Proper
   const flags = ["--server-side", "--force-conflicts", `--field-manager=${manager}`, "--validate=false"];
   await kubectl(["apply", ...flags, "--filename", "-"], JSON.stringify(object));
   return { id: idOf(object), outs: properties };
-}
-
-/** The fields that replace an object, from the provider's `pkg/provider/diff.go`, for the kinds that quorum creates. */
-const immutableFields: Readonly<Record<string, readonly string[]>> = {
-  ClusterRoleBinding: ["roleRef"],
-  DaemonSet: ["spec.selector"],
-  Deployment: ["spec.selector"],
-  Job: ["spec.completions", "spec.parallelism", "spec.selector", "spec.template"],
-  PersistentVolumeClaim: ["spec.accessModes", "spec.selector", "spec.storageClassName", "spec.volumeName"],
-  ResourceQuota: ["spec.scopes"],
-  RoleBinding: ["roleRef"],
-  Secret: ["type"],
-  Service: ["spec.clusterIP"],
-  StatefulSet: [
-    "spec.podManagementPolicy",
-    "spec.revisionHistoryLimit",
-    "spec.selector",
-    "spec.serviceName",
-    "spec.volumeClaimTemplates",
-  ],
-  StorageClass: ["parameters", "provisioner"],
-};
-
-function diff(before: KubeObject, after: KubeObject): DiffResult {
-  const differs = (field: string) =>
-    !isDeepStrictEqual(valueAt(before, field.split(".")), valueAt(after, field.split(".")));
-  const replaces = ["metadata.name", "metadata.namespace", ...(immutableFields[after.kind] ?? [])].filter(differs);
-  return { changes: !isDeepStrictEqual(before, after), replaces, deleteBeforeReplace: idOf(before) === idOf(after) };
 }
 
 async function readLive(properties: Properties): Promise<unknown> {
