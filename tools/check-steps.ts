@@ -131,6 +131,8 @@ export const checkSteps: readonly CheckStep[] = [
         "soak",
         "test/soak/analyzers/mesh-analysis.test.ts",
         "test/soak/analyzers/mesh-schemas.test.ts",
+        // A run with an option of vitest is not recorded, so the check changes no file.
+        "--bail=1",
       ),
     ],
   },

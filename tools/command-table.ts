@@ -5,7 +5,7 @@ export const maintainerCommands = {
   test: {
     group: "maintainers",
     summary:
-      "run the unit tests, or another suite; takes vitest's options, and soak also groups, --since REV, --restart or --list",
+      "run the unit tests, or another suite; takes vitest's options, and soak also groups, --since REV, --list, --restart, --continue or --remove",
     arguments: ["[unit|integration|cluster|e2e|all|soak]", "[FILE…]"],
     options: [],
     load: async () => (await import("./run-tests.ts")).main,

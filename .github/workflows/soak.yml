@@ -1,4 +1,4 @@
-# The long tests, with a job for each group of tools/soak/groups.ts.
+# The long tests, with a job for each journey, and for each other group of tools/soak/groups.ts.
 name: Soak
 
 on:
@@ -19,6 +19,11 @@ jobs:
       fail-fast: false
       matrix:
         group:
+          - journeys/data
+          - journeys/mesh-and-alerts
+          - journeys/one-server
+          - journeys/releases
+          - journeys/three-servers
           - analyzers
           - no-cluster
           - deployment
@@ -61,7 +66,7 @@ jobs:
         timeout-minutes: 320
         env:
           GROUP: ${{ matrix.group }}
-        run: sudo --preserve-env=HOME env "PATH=$PATH" QUORUM_TEST_CHARTS=online npm run test:soak -- "$GROUP"
+        run: sudo --preserve-env=HOME env "PATH=$PATH" QUORUM_TEST_CHARTS=online npm run test:soak -- "$GROUP" --restart
       # The other files bring their own Pulumi CLI, so the released one is installed after them.
       - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         if: ${{ !cancelled() && matrix.group == 'deployment' }}
@@ -73,14 +78,15 @@ jobs:
         run: sudo --preserve-env=HOME env "PATH=$PATH" npm run test:soak -- deployment/pulumi-cli
       - name: Copy the results
         if: ${{ always() }}
-        run: sudo install --mode 644 .quorum/soak-results.json "$RUNNER_TEMP"
+        run: sudo install --mode 644 test/soak/results.json "$RUNNER_TEMP"
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: ${{ always() }}
         with:
-          name: soak-${{ matrix.group }}-${{ github.run_attempt }}
-          path: ${{ runner.temp }}/soak-results.json
+          name: soak-${{ strategy.job-index }}-${{ github.run_attempt }}
+          path: ${{ runner.temp }}/results.json
       - name: Clean the runner for the next group
         if: ${{ always() && vars.SOAK_RUNNER }}
         run: |
+          sudo --preserve-env=HOME env "PATH=$PATH" npm run test:soak -- --remove
           sudo --preserve-env=HOME env "PATH=$PATH" npm run local -- reset
           sudo chown --recursive "$(id -u):$(id -g)" .

@@ -9,7 +9,7 @@ import { file, Internet } from "./support/rented/internet.ts";
 import { fromGuide, SmallShop, smallServer } from "./support/rented/small-shop.ts";
 import { fromSharing, stagingSecrets } from "./support/rented/sharing-guide.ts";
 
-/** The guide to rented servers, with the installed package. `test/soak/servers/one-server.test.ts` follows the rest of it. */
+/** The guide to rented servers, with the installed package. The journeys in `test/soak/journeys` follow the rest of it. */
 const [internet, server, shop] = [new Internet(), smallServer(1), new SmallShop()];
 const up = fromGuide("quorum up");
 const visit = (path = "/") => shop.curl(`--fail-early 'https://shop.example.com${path}'`);

@@ -25,8 +25,9 @@ export class UserRepository {
   /** More variables for its commands. */
   env: Record<string, string | undefined> = {};
 
-  constructor(name: string, files: Readonly<Record<string, string>> = {}) {
-    this.directory = join(realpathSync(mkdtempSync(join(tmpdir(), "user-"))), name);
+  /** @param parent the directory that has the repository, and that `remove` deletes; by default a new one */
+  constructor(name: string, files: Readonly<Record<string, string>> = {}, parent?: string) {
+    this.directory = join(parent ?? realpathSync(mkdtempSync(join(tmpdir(), "user-"))), name);
     mkdirSync(this.directory, { recursive: true });
     this.write(files);
   }

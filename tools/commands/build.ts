@@ -46,6 +46,8 @@ export async function release(argv: string[]): Promise<number> {
   const { version, notes } = planned;
   printLine(`# ${version}\n\n${notes}`);
   if (show) return 0;
+  const { requireJourneys } = await import("../soak/release-gate.ts");
+  await requireJourneys(packageRoot);
   const { buildPackage } = await import("../package/build-package.ts");
   await createRelease(packageRoot, planned, async () => {
     await buildPackage(packageRoot, dist, { name, version });

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../src/system/run.ts";
@@ -26,11 +26,27 @@ export function checkoutPaths(root: string): Promise<string[]> {
   return listPaths(root, "ls-files", "--cached", "--others", "--exclude-standard");
 }
 
-/** A hash of the names and contents of those files that exist. */
-export function hashFiles(root: string, paths: readonly string[]): string {
-  const hash = createHash("sha256");
-  for (const path of paths.toSorted())
-    if (statSync(join(root, path), { throwIfNoEntry: false })?.isFile() === true)
-      hash.update(`\0${path}\0`).update(readFileSync(join(root, path)));
-  return hash.digest("hex").slice(0, 16);
+/** Returns a function that hashes the names and contents of those files that exist. It reads each file once. */
+export function fileHasher(root: string): (paths: readonly string[]) => string {
+  const digests = new Map<string, string>();
+  const digestOf = (path: string): string => {
+    if (statSync(join(root, path), { throwIfNoEntry: false })?.isFile() !== true) return "";
+    const content = readFileSync(join(root, path), "latin1");
+    // A release sets the version, and must not outdate the results that have allowed it.
+    const tested = /^package(-lock)?\.json$/.test(path) ? withoutVersion(content) : content;
+    return `${path} ${hash("sha256", tested)}\n`;
+  };
+  return (paths) => {
+    for (const path of paths) if (!digests.has(path)) digests.set(path, digestOf(path));
+    return hash(
+      "sha256",
+      paths
+        .toSorted()
+        .map((path) => digests.get(path))
+        .join(""),
+    ).slice(0, 16);
+  };
 }
+
+const withoutVersion = (manifest: string): string =>
+  manifest.replaceAll(/("name": "quorum",\s+"version": )"[^"]*"/g, "$1");

@@ -10,6 +10,9 @@ export interface SoakFile {
   readonly name: string;
 }
 
+/** How commands, results and pages name a file, such as `mesh/ingress`. */
+export const idOf = ({ group, name }: SoakFile): string => `${group}/${name}`;
+
 /** The files of all groups, in the table's order. */
 export function soakFiles(root: string): SoakFile[] {
   return groupNames.flatMap((group) =>

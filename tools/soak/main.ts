@@ -1,107 +1,127 @@
-import { existsSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { compileVariable } from "../../src/local/choose-release.ts";
-import { attempt } from "../../src/plan/util/index.ts";
-import { repeatDuring } from "../../src/system/concurrency.ts";
-import { inTemporaryDirectory, writeAtomically } from "../../src/system/files.ts";
-import { ensureDir, packageRoot as root, stateDir } from "../../src/system/paths.ts";
-import { refuseIfInterrupted } from "../../src/system/process.ts";
-import { waitVariable } from "../../test/soak/support/begin-wait.ts";
+import { packageRoot as root } from "../../src/system/paths.ts";
 import { git } from "../package/version.ts";
-import { runProject } from "../run-project.ts";
 import { readArguments, type SoakArguments } from "./arguments.ts";
 import { changedPaths } from "./checkout.ts";
-import { type SoakFile, soakFiles } from "./files.ts";
-import { type GroupName, groupNames, groups, internetFiles } from "./groups.ts";
+import { idOf, type SoakFile, soakFiles } from "./files.ts";
+import { conditions, type GroupName, groupNames, groups } from "./groups.ts";
+import { continueJourney, keptJourneyAdvice, removeKeptJourney } from "./kept-journey.ts";
 import { fixtureNeeds, provide, startFixture } from "./prepare.ts";
-import { readResults, remainingFiles, soakReport, type SoakResult } from "./results.ts";
+import { filesToRun, readResults, recordResult, resultLines, type SoakResult, verdictOf } from "./results.ts";
+import { type FileRun, runFile } from "./run-file.ts";
 import { runFiles } from "./schedule.ts";
 import { fingerprints, selectByNames, selectByPaths } from "./select.ts";
 
 interface Selection {
   readonly files: readonly SoakFile[];
   readonly wholeGroups: readonly GroupName[];
-  /** The paths of the files that were named singly. */
+  /** The IDs of the files that were named singly. */
   readonly named: readonly string[];
-  /** A line for each file of those groups that cannot run on this machine. */
-  readonly leftOut: readonly string[];
 }
 
-/** Also prints which changes select each group. */
+/** Also prints which changes select each file. */
 async function select({ names, since }: SoakArguments): Promise<Selection> {
-  const { groups: wholeGroups, files: named } = selectByNames(
-    root,
-    names.length === 0 && since === undefined ? groupNames : names,
-  );
-  for (const [group, paths] of since === undefined ? [] : selectByPaths(root, await changedPaths(root, since))) {
-    wholeGroups.push(group);
-    console.log(
-      `${group} is selected by ${paths.slice(0, 2).join(", ")}${paths.length > 2 ? ` and ${paths.length - 2} more` : ""}`,
-    );
-  }
-  const files = soakFiles(root).filter(({ group, path }) => wholeGroups.includes(group) || named.includes(path));
-  const unable = files.filter(({ path }) => !named.includes(path) && internetFiles[path]?.canRun() === false);
-  const leftOut = unable.map(({ path }) => `${"left out".padEnd(28)}${path} needs ${internetFiles[path]?.needs}`);
-  return { files: files.filter((file) => !unable.includes(file)), wholeGroups, named, leftOut };
+  const words = names.length === 0 && since === undefined ? groupNames : names;
+  const { groups: wholeGroups, files: named } = selectByNames(root, words);
+  const changed = selectByPaths(root, since === undefined ? [] : await changedPaths(root, since));
+  for (const [id, [first, ...others]] of changed)
+    console.log(`${id} is selected by ${first}${others.length > 0 ? ` and ${others.length} more` : ""}`);
+  const isSelected = (file: SoakFile): boolean =>
+    wholeGroups.includes(file.group) || named.includes(idOf(file)) || changed.has(idOf(file));
+  return { files: soakFiles(root).filter(isSelected), wholeGroups, named };
 }
 
-/** @throws after Ctrl-C, so that an interrupted file gets no result */
-async function runVitest(path: string, options: readonly string[], onWait?: () => void): Promise<SoakResult> {
+/** The files that cannot run on this machine, unless they were named. */
+async function unableFiles({ files, named }: Selection): Promise<string[]> {
+  const unable: string[] = [];
+  for (const id of files.map(idOf))
+    if (!named.includes(id) && (await conditions[id]?.canRun()) === false) unable.push(id);
+  return unable;
+}
+
+/** The checked-out commit, as a result names it for each file. */
+async function commitsOfFiles(): Promise<(id: string) => string> {
   const commit = (await git(root, "rev-parse", "--short=8", "HEAD")) ?? "";
-  refuseIfInterrupted();
-  const startedAt = performance.now();
-  const { passed, failed, skipped, failures } = await inTemporaryDirectory(
-    join(tmpdir(), "quorum-test-"),
-    (directory) => {
-      const waitFile = join(directory, "waiting");
-      return repeatDuring(
-        () => runProject("soak", directory, [path, ...options], false, { [waitVariable]: waitFile }),
-        async () => (existsSync(waitFile) ? onWait?.() : undefined),
-        1000,
-      );
-    },
-  );
-  refuseIfInterrupted();
-  return { passed, failed, skipped, failures, commit, seconds: (performance.now() - startedAt) / 1000 };
+  const dirty = selectByPaths(root, await changedPaths(root, "HEAD"));
+  return (id) => (dirty.has(id) ? `${commit}-dirty` : commit);
 }
 
-/** `npm run test:soak`: continues an unfinished run of the selection, or starts a new one. Named files run whatever their last result. */
+function summaryLines(runs: ReadonlyMap<string, FileRun>, isPartial: boolean): { lines: string[]; failed: number } {
+  const failures = [...runs].flatMap(([id, run]) =>
+    verdictOf(run) === "skipped" && (!isPartial || run.passed === 0)
+      ? [`  ${id}: skipped tests, which is no pass; provide what they need`]
+      : run.failures,
+  );
+  const passed = [...runs.values()].reduce((sum, run) => sum + run.passed, 0);
+  const lines = [
+    ...(failures.length > 0 ? ["What failed:", ...failures] : []),
+    `${passed} passed, ${failures.length} failed`,
+  ];
+  return { lines, failed: failures.length };
+}
+
+/** Runs the named files, and the other selected ones unless they have passed with the current code. @returns the exit code */
+async function runSelection(selection: Selection, { vitest, restart = false }: SoakArguments): Promise<number> {
+  const { files, wholeGroups, named } = selection;
+  const [current, commitOf, unable] = await Promise.all([
+    fingerprints(root, files),
+    commitsOfFiles(),
+    unableFiles(selection),
+  ]);
+  // An option of vitest can select a part of a file, and conda-forge's Kubernetes is not the one that users get.
+  const isPartial = vitest.length > 0;
+  const isRecorded = !isPartial && process.env[compileVariable] === "1";
+  const toRun = filesToRun(current, readResults(root), (id) => restart || isPartial || named.includes(id))
+    .filter((id) => !unable.includes(id))
+    .flatMap((id) => files.filter((file) => idOf(file) === id));
+  const runs = new Map<string, FileRun>();
+  const record = (id: string, run: FileRun): void => {
+    const { subject = "", test = "" } = current[id] ?? {};
+    const date = new Date().toISOString().slice(0, 10);
+    const result: SoakResult = {
+      verdict: verdictOf(run),
+      commit: commitOf(id),
+      date,
+      seconds: run.seconds,
+      subject,
+      test,
+    };
+    recordResult(root, id, result);
+  };
+  if (toRun.length > 0) await removeKeptJourney();
+  await runFiles(toRun, {
+    prepare: async (group, fixture) => {
+      const { needs, buildsAhead = {} } = groups[group];
+      for (const each of [fixtureNeeds[fixture], needs, wholeGroups.includes(group) ? buildsAhead : {}])
+        await provide(each);
+    },
+    start: startFixture,
+    runFile: async (file, onWait) => {
+      const run = await runFile(file.path, { vitest, onWait });
+      runs.set(idOf(file), run);
+      if (isRecorded) record(idOf(file), run);
+      // The fixture of a failed journey stays, so no other file can run.
+      const advice = file.group === "journeys" ? keptJourneyAdvice() : undefined;
+      if (advice !== undefined) throw new Error(advice);
+      return run.failed === 0;
+    },
+  }).catch((error: unknown) => console.error((error as Error).message));
+  const { lines, failed } = summaryLines(runs, isPartial);
+  const leftOut = unable.map((id) => `${id} is left out, as it needs ${conditions[id]?.needs}`);
+  const unrecorded = isRecorded ? [] : [`a run with options of vitest or ${compileVariable}=0 is not recorded`];
+  console.log([...resultLines(current, readResults(root)), ...leftOut, ...unrecorded, "", ...lines].join("\n"));
+  return failed === 0 && runs.size === toRun.length ? 0 : 1;
+}
+
+/** `npm run test:soak`. @returns the exit code */
 export async function runSoak(argv: readonly string[]): Promise<number> {
   process.env[compileVariable] ??= "1";
   const options = readArguments(argv);
-  const { files, wholeGroups, named, leftOut } = await select(options);
-  if (files.length === 0 && options.since !== undefined) {
-    console.log(`no change since ${options.since} selects a group`);
-    return 0;
-  }
-  const current = await fingerprints(root, files);
-  const resultsPath = join(ensureDir(stateDir), "soak-results.json");
-  // An option of vitest can select a part of a file, so such a run may skip tests, and is not recorded.
-  const isPartial = options.vitest.length > 0;
-  const results = { ...(options.restart ? attempt(() => readResults(resultsPath)) : readResults(resultsPath)) };
-  const save = (): void =>
-    isPartial ? undefined : writeAtomically(resultsPath, JSON.stringify(results, undefined, 2));
-  if (!options.list) {
-    const isNew = options.restart === true || isPartial || remainingFiles(current, results).length === 0;
-    for (const path of isNew ? Object.keys(current) : named) delete results[path];
-    save();
-    const remaining = remainingFiles(current, results).flatMap((path) => files.filter((file) => file.path === path));
-    await runFiles(remaining, {
-      prepare: async (group, fixture) => {
-        const { needs, buildsAhead = {} } = groups[group];
-        for (const each of [fixtureNeeds[fixture], needs, wholeGroups.includes(group) ? buildsAhead : {}])
-          await provide(each);
-      },
-      start: startFixture,
-      runFile: async ({ path }, onWait) => {
-        const result = await runVitest(path, options.vitest, onWait);
-        results[path] = { ...result, ...(isPartial && { skipped: 0 }), fingerprint: current[path] };
-        save();
-        return result.failed === 0;
-      },
-    }).catch((error: unknown) => console.error((error as Error).message));
-  }
-  console.log([...leftOut, soakReport(current, results)].join("\n"));
-  return files.length > 0 && remainingFiles(current, results).length === 0 ? 0 : 1;
+  if (options.continue === true) return continueJourney();
+  if (options.remove === true) return removeKeptJourney().then(() => 0);
+  const selection = await select(options);
+  if (selection.files.length === 0) console.log(`no change since ${options.since} selects a file`);
+  else if (options.list !== true) return runSelection(selection, options);
+  else console.log(resultLines(await fingerprints(root, selection.files), readResults(root)).join("\n"));
+  return 0;
 }

@@ -13,7 +13,7 @@ export interface Runner {
   readonly runFile: (file: SoakFile, onWait?: () => void) => Promise<boolean>;
 }
 
-const fixtureOf = ({ group, name }: SoakFile): Fixture => groups[group].except?.[name] ?? groups[group].fixture;
+export const fixtureOf = ({ group, name }: SoakFile): Fixture => groups[group].except?.[name] ?? groups[group].fixture;
 
 /** Runs the files of each fixture together, so that stack dev starts once, and again only after a failure. */
 export async function runFiles(files: readonly SoakFile[], runner: Runner): Promise<void> {

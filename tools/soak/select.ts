@@ -1,33 +1,40 @@
 import { relative, resolve } from "node:path";
-import { compileVariable } from "../../src/local/choose-release.ts";
 import { didYouMean } from "../../src/plan/util/index.ts";
-import { checkoutPaths, hashFiles } from "./checkout.ts";
-import { type SoakFile, soakFiles, usedPaths } from "./files.ts";
-import { type GroupName, groupNames, groups } from "./groups.ts";
+import { checkoutPaths, fileHasher } from "./checkout.ts";
+import { idOf, type SoakFile, soakFiles, usedPaths } from "./files.ts";
+import { type GroupName, groupNames } from "./groups.ts";
+import type { Fingerprint } from "./results.ts";
+import { subjectOf } from "./subjects.ts";
 
-/** Documents, other suites and the maintainers' tools, which matter only to a group that lists or uses them. */
-const notSource =
-  /\.md$|^(docs|\.ci)\/|^test\/(?!soak\/|e2e\/support\/)|^tools\/(?!soak\/)|^(LICENSE|renovate\.json|\.[^/]+)$/;
+/** Of some paths, those that a file tests, and those that it consists of. */
+function coveredBy(root: string, file: SoakFile, paths: readonly string[]): Record<keyof Fingerprint, string[]> {
+  const below = (prefixes: readonly string[]): string[] =>
+    paths.filter((path) => prefixes.some((prefix) => path.startsWith(prefix)));
+  // A README beside the code is no part of it.
+  const subject = below(subjectOf(file.group, file.name)).filter((path) => !path.endsWith("/README.md"));
+  const test = below(usedPaths(root, [file.path])).filter((path) => path === file.path || !path.endsWith(".test.ts"));
+  return { subject, test };
+}
 
-/** The groups that changed paths select, each with those paths. */
-export function selectByPaths(root: string, paths: readonly string[]): Map<GroupName, string[]> {
-  const files = soakFiles(root);
-  const coverage = groupNames.map((name) => {
-    const own = files.flatMap(({ group, path }) => (group === name ? path : []));
-    return { name, prefixes: [...groups[name].paths, ...usedPaths(root, own)] };
-  });
-  const selected = new Map<GroupName, string[]>();
-  for (const path of paths) {
-    const isTest = path.endsWith(".test.ts");
-    const names = coverage
-      .filter(({ name, prefixes }) =>
-        [`test/soak/${name}/`, ...(isTest ? [] : prefixes)].some((prefix) => path.startsWith(prefix)),
-      )
-      .map(({ name }) => name);
-    if (names.length === 0 && !isTest && !notSource.test(path)) names.push("deployment");
-    for (const name of names) selected.set(name, [...(selected.get(name) ?? []), path]);
-  }
-  return selected;
+/** The files that changed paths outdate, each with those paths. */
+export function selectByPaths(root: string, paths: readonly string[]): Map<string, string[]> {
+  return new Map(
+    soakFiles(root).flatMap((file) => {
+      const covered = [...new Set(Object.values(coveredBy(root, file, paths)).flat())];
+      return covered.length === 0 ? [] : [[idOf(file), covered]];
+    }),
+  );
+}
+
+/** The current fingerprint of each file, by its ID. */
+export async function fingerprints(root: string, files: readonly SoakFile[]): Promise<Record<string, Fingerprint>> {
+  const [paths, hashFiles] = [await checkoutPaths(root), fileHasher(root)];
+  return Object.fromEntries(
+    files.map((file) => {
+      const { subject, test } = coveredBy(root, file, paths);
+      return [idOf(file), { subject: hashFiles(subject), test: hashFiles(test) }];
+    }),
+  );
 }
 
 /** The groups and single files that arguments name. A part of a path counts only if nothing has exactly that name. */
@@ -51,15 +58,7 @@ export function selectByNames(root: string, words: readonly string[]): { groups:
         `"${word}" is neither a file of test/soak nor one of the groups ${groupNames.join(", ")}; ${fix}`,
       );
     }
-    selected.files.push(...found.map((file) => file.path));
+    selected.files.push(...found.map(idOf));
   }
   return selected;
-}
-
-/** Identifies the code that each file tests, by its path: the file itself, and all but the tests among the paths that select any group. */
-export async function fingerprints(root: string, files: readonly SoakFile[]): Promise<Record<string, string>> {
-  const paths = (await checkoutPaths(root)).filter((path) => !path.endsWith(".test.ts"));
-  const shared = hashFiles(root, [...new Set([...selectByPaths(root, paths).values()].flat())]);
-  const kubernetes = process.env[compileVariable] === "1" ? "shipped" : "any";
-  return Object.fromEntries(files.map(({ path }) => [path, `${shared}-${hashFiles(root, [path])}-${kubernetes}`]));
 }

@@ -100,15 +100,6 @@ test("neither the first deployment nor an unchanged one dumps before its migrati
     expect(await shop.shown("npx quorum up"), `turn ${turn}`).not.toMatch(/dumping|without a dump/);
 });
 
-test("a migration drops a column, and the manual's steps bring it back with every row", async () => {
-  await order();
-  const before = await rows();
-  const number = numberOf(await release("ALTER TABLE orders DROP COLUMN note"));
-  expect([number, await hasColumn("note")]).toEqual(["2", false]);
-  await goBack(number);
-  expect(await rows()).toBe(before);
-});
-
 test("the dump from before a migration that failed halfway outlasts its retry", async () => {
   await order();
   const before = await rows();

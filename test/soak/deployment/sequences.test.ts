@@ -1,21 +1,18 @@
 import { afterAll, beforeAll, describe, expect, test, type TestContext, vi } from "vitest";
-import { ensureImages } from "../../../src/local/local-images.ts";
-import { Repository } from "../../../src/oci/repository.ts";
 import { kubeconfig } from "../../e2e/support/quorum.ts";
 import { RealCli } from "../../e2e/support/real-engine/real-cli.ts";
-import { cases } from "../../model/cases.ts";
 import { drawSequences } from "../../model/draw.ts";
 import { deployFirst, runSequence, takeStep } from "../../model/sequence.ts";
 import { packageArchive } from "../../support/package-archive.ts";
 import { smallApp, UserRepository } from "../../support/user-repository.ts";
-import { type RealSettings, RealWorld } from "../support/real-world.ts";
+import { busyboxImages, type RealSettings, RealWorld } from "../support/real-world.ts";
 import type { Model } from "../../model/model.ts";
 import { podsOf } from "../../model/objects.ts";
 import { podSpecOf } from "../../../src/engine/kubernetes/live-fields.ts";
 import { dockerHost } from "../../../src/local/tools.ts";
 
-// The sequences and rules of test/model on the local cluster, with the installed package and Pulumi's real provider.
-// `-t plain:` selects an engine.
+// Drawn sequences of test/model on the local cluster, with the installed package and Pulumi's real provider. The journey `releases` has the
+// named ones. `-t plain:` selects an engine.
 
 vi.setConfig({ maxConcurrency: 6 });
 
@@ -26,10 +23,7 @@ let started: Promise<void> | undefined;
 let port = 9600;
 
 beforeAll(async () => {
-  await ensureImages(["busybox"], console.log);
-  const found = await new Repository("localhost:5000", "library/busybox").manifest("1.37.0");
-  const image = (tag: string) => `localhost:5000/library/busybox:${tag}@${found?.descriptor.digest}`;
-  images = [image("1.37.0"), image("1.37")];
+  images = await busyboxImages();
   installed.env = { KUBECONFIG: kubeconfig };
   await installed.shell(`git init --quiet && npm install -D ${await packageArchive()} && npx --no quorum init`);
 });
@@ -51,18 +45,12 @@ async function open(
   return world;
 }
 
-const sequences = [
-  ...Object.entries(cases),
-  ["a change of the port, and its rollback", "up web.port=3000; rollback"],
-  ...drawSequences(10, Number(process.env["QUORUM_SEED"] ?? 1)).map((sequence, index) => [
-    `drawn ${index} (${sequence})`,
-    sequence,
-  ]),
-] as const;
+const sequences = drawSequences(10, Number(process.env["QUORUM_SEED"] ?? 1));
 
 describe.concurrent.each(["direct", "plain"] as const)("%s:", (engine) => {
-  for (const [name = "", sequence = ""] of sequences)
-    test(name, async (context) => void (await runSequence(await open(engine, context), sequence)));
+  for (const [index, sequence] of sequences.entries())
+    test(`drawn ${index} (${sequence})`, async (context) =>
+      void (await runSequence(await open(engine, context), sequence)));
 });
 
 describe.concurrent("Pulumi's state:", () => {

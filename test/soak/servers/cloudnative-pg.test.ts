@@ -15,7 +15,7 @@ import { fromGuide, SmallShop, smallServer } from "../../e2e/support/rented/smal
 import { stopAtFirstFailure } from "../../e2e/support/story.ts";
 import { blockWith } from "../../support/code-blocks.ts";
 import { provideOperatorImages, releasedManifests } from "../support/cloudnative-pg.ts";
-import { onServer } from "../support/two-years/short-certificates.ts";
+import { onServer } from "../support/journey/on-servers.ts";
 
 const [internet, shop] = [new Internet(), new SmallShop()];
 const servers = new Map([1, 2, 3].map((number) => [`server-${number}`, smallServer(number)]));

@@ -4,7 +4,8 @@ import { failedVisits } from "../../e2e/support/rented/from-router.ts";
 import { Internet } from "../../e2e/support/rented/internet.ts";
 import { fromGuide, SmallShop, smallServer } from "../../e2e/support/rented/small-shop.ts";
 import { stopAtFirstFailure } from "../../e2e/support/story.ts";
-import { awaitRenewals, issueFor, onServer, servedDays, setLifetime } from "../support/two-years/short-certificates.ts";
+import { onServer } from "../support/journey/on-servers.ts";
+import { awaitRenewals, issueFor, servedDays, setLifetime } from "../support/short-certificates.ts";
 
 /** Three servers under the Pulumi CLI. They share two cores, so they run only the shop's first page, without monitoring. */
 const [internet, cli, shop] = [new Internet(), new RealCli(), new SmallShop()];

@@ -117,9 +117,9 @@ console.log(text.split("\\n").filter((line) => line.startsWith("application_api{
 
 /** Requests through the sample's services on a dedicated cluster. */
 export class PayChain {
-  readonly #own: OwnHosts;
+  readonly #own: Pick<OwnHosts, "kubectl">;
 
-  constructor(own: OwnHosts) {
+  constructor(own: Pick<OwnHosts, "kubectl">) {
     this.#own = own;
   }
 

@@ -6,6 +6,8 @@ import { hasEnded, statusOf } from "../../../src/engine/kubernetes/live-fields.t
 import { readinessOf } from "../../../src/engine/kubernetes/readiness.ts";
 import { readyContainers, selects } from "../../../src/engine/kubernetes/workload-pods.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
+import { ensureImages } from "../../../src/local/local-images.ts";
+import { Repository } from "../../../src/oci/repository.ts";
 import { mapOf, mapValues, valueAt } from "../../../src/plan/util/index.ts";
 import { repeatDuring } from "../../../src/system/concurrency.ts";
 import { eventually, kubeconfig, kubectl, tryKubectl } from "../../e2e/support/quorum.ts";
@@ -43,6 +45,14 @@ const secretPath = ["config", "quorum:services", "web", "secrets", "env", "API_K
 const untilEmpty = (read: () => Promise<unknown[]>): Promise<void> =>
   vi.waitFor(async () => expect(await read()).toEqual([]), { timeout: 240_000, interval: 3000 });
 
+/** Two references of one image in the local registry. */
+export async function busyboxImages(): Promise<World["images"]> {
+  await ensureImages(["busybox"], console.log);
+  const found = await new Repository("localhost:5000", "library/busybox").manifest("1.37.0");
+  const image = (tag: string) => `localhost:5000/library/busybox:${tag}@${found?.descriptor.digest}`;
+  return [image("1.37.0"), image("1.37")];
+}
+
 /** A stack with its own repository and namespace on the local cluster. Visitors send requests during each command. */
 export class RealWorld implements World {
   readonly images: World["images"];
@@ -78,7 +88,7 @@ export class RealWorld implements World {
       KUBECONFIG: kubeconfig,
       PULUMI_HOME: home,
       PULUMI_BACKEND_URL: backend,
-      NODE_COMPILE_CACHE: join(installed.directory, "compiled"),
+      NODE_COMPILE_CACHE: join(installed.directory, "../compiled"),
     };
     for (const name of ["Pulumi.yaml", "package.json", ".gitignore"])
       repository.write({ [name]: installed.read(name) });

@@ -1,51 +1,102 @@
-import { writeFileSync } from "node:fs";
+import { execSync } from "node:child_process";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { readResults, remainingFiles, soakReport, type SoakResult } from "../../../tools/soak/results.ts";
-import { temporaryDirectory } from "../../support/temporary-files.ts";
+import { soakFiles } from "../../../tools/soak/files.ts";
+import { requireJourneys } from "../../../tools/soak/release-gate.ts";
+import {
+  filesToRun,
+  readResults,
+  recordResult,
+  resultLines,
+  resultsFile,
+  type SoakResult,
+  verdictOf,
+} from "../../../tools/soak/results.ts";
+import { fingerprints } from "../../../tools/soak/select.ts";
+import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
 
-const earlier: SoakResult = { passed: 2, failed: 0, skipped: 0, failures: [], seconds: 61.4, commit: "0123abcd" };
-const passed: SoakResult = { ...earlier, fingerprint: "now" };
-const failed: SoakResult = { ...passed, failed: 1, failures: ["  b > restores: timed out"] };
-const skipped: SoakResult = { ...passed, passed: 0, skipped: 3, seconds: 1 };
-const files = { a: "now", b: "now", c: "now", d: "now", e: "changed" };
-const results = { a: passed, b: failed, c: skipped, e: passed, deleted: failed };
+const now = { subject: "code", test: "text" };
+const passed: SoakResult = { ...now, verdict: "passed", commit: "0123abcd", date: "2027-01-04", seconds: 61 };
+const files = { a: now, b: now, c: now, d: now, e: { ...now, subject: "new" }, f: { ...now, test: "new" } };
+const results = {
+  ...{ a: passed, e: passed, f: passed, deleted: passed },
+  b: { ...passed, verdict: "failed", subject: "old" },
+  c: { ...passed, verdict: "skipped" },
+} as const;
 
-function stored(text: string): string {
-  const path = join(temporaryDirectory(), "results.json");
-  writeFileSync(path, text);
-  return path;
-}
-
-it("continues with the files that have not run, and repeats failed ones last", () => {
-  expect(remainingFiles(files, results)).toEqual(["d", "e", "c", "b"]);
+it("runs the files that have not passed with the current code, and failed ones last", () => {
+  expect(filesToRun(files, results, () => false)).toEqual(["d", "e", "f", "c", "b"]);
+  expect(filesToRun(files, results, (id) => id === "a")).toContain("a");
 });
 
-it("lists each file with its result, duration and commit, but no deleted file", () => {
-  expect(soakReport(files, results).split("\n")).toEqual([
-    "passed      61 s  0123abcd  a",
-    "FAILED      61 s  0123abcd  b",
-    "SKIPPED      1 s  0123abcd  c",
-    "not run                     d",
-    "outdated    61 s  0123abcd  e",
+it("lists each file with its result, duration, date and commit, but no deleted file", () => {
+  expect(resultLines(files, results).map((line) => line.replaceAll(/ +/g, " "))).toEqual([
+    "passed 61 s 2027-01-04 0123abcd a",
+    "FAILED 61 s 2027-01-04 0123abcd b",
+    "SKIPPED 61 s 2027-01-04 0123abcd c",
+    "no pass d",
+    "outdated 61 s 2027-01-04 0123abcd e",
+    "outdated 61 s 2027-01-04 0123abcd f",
     "",
-    "What failed:",
-    "  b > restores: timed out",
-    "  c: skipped tests, which is no pass; provide what they need",
-    "",
-    "3 of 5 files have run with this code",
-    "4 passed, 2 failed, 3 skipped",
+    "1 passed with this code, 2 outdated by a change, 3 without a recorded pass",
   ]);
 });
 
 it.each([
-  ["one skipped test", { ...passed, skipped: 1 }],
-  ["no test", { ...passed, passed: 0 }],
-  ["a result of an earlier release", earlier],
-])("a file with %s has not passed", (_, a) => {
-  expect(remainingFiles({ a: "now" }, readResults(stored(JSON.stringify({ a }))))).toEqual(["a"]);
+  [{ passed: 2, failed: 0, skipped: 0 }, "passed"],
+  [{ passed: 2, failed: 0, skipped: 1 }, "skipped"],
+  [{ passed: 0, failed: 0, skipped: 0 }, "skipped"],
+  [{ passed: 2, failed: 1, skipped: 3 }, "failed"],
+])("the verdict of %j is %s", (counts, verdict) => {
+  expect(verdictOf(counts)).toBe(verdict);
 });
 
-it.each(["{", '{ "a": { "passed": 1 } }'])("rejects the results %s with the fix", (text) => {
-  expect(() => readResults(stored(text))).toThrow(/has no valid results; start again with --restart/);
+function checkout(): string {
+  const tests = ["journeys/data", "journeys/releases", "mesh/ingress"].map((id) => [`test/soak/${id}.test.ts`, ""]);
+  const { root } = temporaryWorkspace({ ...Object.fromEntries(tests), "src/a.ts": "a" });
+  execSync("git init --quiet", { cwd: root });
+  return root;
+}
+
+async function record(root: string, id: string, verdict: SoakResult["verdict"] = "passed"): Promise<void> {
+  recordResult(root, id, { ...passed, ...(await fingerprints(root, soakFiles(root)))[id], verdict });
+}
+
+it("keeps only the latest result of each file that exists", async () => {
+  const root = checkout();
+  for (const id of ["mesh/ingress", "journeys/releases", "journeys/data"]) await record(root, id);
+  rmSync(join(root, "test/soak/journeys/releases.test.ts"));
+  await record(root, "mesh/ingress", "failed");
+  expect(Object.entries(readResults(root)).map(([id, { verdict }]) => `${id} ${verdict}`)).toEqual([
+    "journeys/data passed",
+    "mesh/ingress failed",
+  ]);
+});
+
+it("a clone sees the same passes, whatever its commit", async () => {
+  const [root, clone] = [checkout(), temporaryDirectory()];
+  await record(root, "journeys/data");
+  const commit = "git add --all && git -c user.name=a -c user.email=a@example.com commit --quiet --message a";
+  execSync(`${commit} && git clone --quiet --depth 1 file://${root} ${clone}`, { cwd: root });
+  expect(resultLines(await fingerprints(clone, soakFiles(clone)), readResults(clone))[0]).toMatch(/^passed .*data$/);
+});
+
+it.each(["{", '{ "a": { "verdict": "passed" } }'])("rejects the results %s with the fix, and keeps them", (text) => {
+  const root = checkout();
+  writeFileSync(join(root, resultsFile), text);
+  expect(() => recordResult(root, "mesh/ingress", passed)).toThrow(/is damaged; .*git checkout HEAD -- test/);
+  expect(readFileSync(join(root, resultsFile), "utf8")).toBe(text);
+});
+
+it("a release needs a pass of every journey with its product code, and of no other file", async () => {
+  const root = checkout();
+  await record(root, "journeys/data");
+  await record(root, "journeys/releases", "failed");
+  await expect(requireJourneys(root)).rejects.toThrow(/changed:\n {2}journeys\/releases has no recorded pass\nrun /);
+  await record(root, "journeys/releases");
+  writeFileSync(join(root, "test/soak/journeys/data.test.ts"), "// A comment.");
+  await requireJourneys(root);
+  writeFileSync(join(root, "src/a.ts"), "b");
+  await expect(requireJourneys(root)).rejects.toThrow("journeys/data passed at 0123abcd, with other product code");
 });

@@ -1,6 +1,15 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
-import { closeSync, copyFileSync, createReadStream, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  copyFileSync,
+  createReadStream,
+  existsSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { createServer, type IncomingMessage, request, type Server, type ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import { tmpdir } from "node:os";
@@ -9,6 +18,7 @@ import { text } from "node:stream/consumers";
 import { registryPort } from "../../../../src/local/local-registry.ts";
 import { namespaceFile } from "../../../../src/local/network.ts";
 import { binaryPath, ensureParts, partVersion } from "../../../../src/local/toolchain/index.ts";
+import { attempt } from "../../../../src/plan/util/index.ts";
 import { machineArch } from "../../../../src/roots/platform.ts";
 import { ensureDir } from "../../../../src/system/paths.ts";
 import { run, tryRun } from "../../../../src/system/run.ts";
@@ -25,6 +35,9 @@ export const internet = "10.211.0.1";
 export const storeKey = "key-of-the-test-store";
 
 const [certificate, privateKey] = [file("site.crt"), file("site.key")];
+
+const dnsPidFile = file("dnsmasq.pid");
+const webPorts = [80, 443, 9997];
 
 const sites = [
   ...["dl.k8s.io", "github.com", "registry.k8s.io", "registry-1.docker.io", "ghcr.io", "quay.io"],
@@ -71,9 +84,7 @@ export class Internet {
   readonly notifications: string[] = [];
   /** Whether dl.k8s.io serves other bytes than its checksums describe. */
   corruptsDownloads = false;
-  readonly #processes: ChildProcess[] = [];
   readonly #servers: Server[] = [];
-  #dns: ChildProcess | undefined;
 
   async start(): Promise<void> {
     await installTestTools(console.log);
@@ -111,17 +122,15 @@ export class Internet {
     const options = [
       "keep-in-foreground",
       "conf-file=/dev/null",
-      "pid-file=",
+      `pid-file=${dnsPidFile}`,
       "no-resolv",
       "no-hosts",
       "local=/#/",
       "user=root",
     ];
-    this.#dns = this.#run("dnsmasq", ...options.map((option) => `--${option}`), `--addn-hosts=${file("records")}`);
-    const tls = { cert: readFileSync(certificate), key: readFileSync(privateKey) };
-    for (const port of [80, 443, 9997]) {
-      const server = port === 443 ? createTlsServer(tls) : createServer();
-      this.#servers.push(server.on("request", this.#serve.bind(this)).listen(file(`${port}.sock`)));
+    this.#run("dnsmasq", ...options.map((option) => `--${option}`), `--addn-hosts=${file("records")}`);
+    this.listen();
+    for (const port of webPorts)
       this.#run(
         "socat",
         "-b",
@@ -129,6 +138,15 @@ export class Internet {
         `TCP-LISTEN:${port},fork,reuseaddr,backlog=100`,
         `UNIX-CONNECT:${file(`${port}.sock`)}`,
       );
+  }
+
+  /** Serves the downloads, registries and webhooks. Only they end with this process, so a later one continues with this call. */
+  listen(): void {
+    const tls = { cert: readFileSync(certificate), key: readFileSync(privateKey) };
+    for (const port of webPorts) {
+      const server = port === 443 ? createTlsServer(tls) : createServer();
+      rmSync(file(`${port}.sock`), { force: true });
+      this.#servers.push(server.on("request", this.#serve.bind(this)).listen(file(`${port}.sock`)));
     }
   }
 
@@ -178,23 +196,22 @@ export class Internet {
       addresses.map((address) => `${address} ${name}\n`),
     );
     writeFileSync(file("records"), `${internet} ${sites.join(" ")}\n${own.join("")}`);
-    this.#dns?.kill("SIGHUP");
+    if (existsSync(dnsPidFile)) process.kill(Number(readFileSync(dnsPidFile, "utf8")), "SIGHUP");
   }
 
-  #run(...command: string[]): ChildProcess {
+  #run(...command: string[]): void {
     const log = openSync(file("internet.log"), "a");
-    const child = spawn("nsenter", withRouter(...command), { stdio: ["ignore", log, log], detached: true });
+    spawn("nsenter", withRouter(...command), { stdio: ["ignore", log, log], detached: true }).unref();
     closeSync(log);
-    this.#processes.push(child);
-    return child;
   }
 
   #serve(incoming: IncomingMessage, response: ServerResponse): void {
     const { url: path = "", method, headers } = incoming;
     const [, version, program, checksum] = /^\/release\/(.+)\/bin\/linux\/\w+\/(\w+)(\.sha256)?$/.exec(path) ?? [];
     if (program !== undefined) {
-      const binary = binaryPath("kubernetes", program);
-      if (version !== partVersion("kubernetes")) response.writeHead(404).end();
+      const part = (["kubernetes", "kubernetes-previous"] as const).find((each) => partVersion(each) === version);
+      const binary = part && binaryPath(part, program);
+      if (binary === undefined || !existsSync(binary)) response.writeHead(404).end();
       else if (checksum) response.end(createHash("sha256").update(readFileSync(binary)).digest("hex"));
       else createReadStream(binary, { start: this.corruptsDownloads ? 1 : 0 }).pipe(response);
     } else if (headers.host === "github.com") {
@@ -220,12 +237,16 @@ export class Internet {
         },
         () => undefined,
       );
-    } else response.setHeader("content-type", "application/json").end('{"service":"msgd","result":"sent"}');
+    } else {
+      const answer = { service: "msgd", version: "outside", result: "sent", traceparent: headers["traceparent"] };
+      response.setHeader("content-type", "application/json").end(JSON.stringify(answer));
+    }
   }
 
   async stop(): Promise<void> {
-    for (const { pid, exitCode } of this.#processes.splice(0))
-      if (pid && exitCode === null) process.kill(-pid, "SIGKILL");
+    // The tests have started every process in the router's namespace, perhaps in an earlier run.
+    const { stdout } = await tryRun("ip", ["netns", "pids", `quorum-${router}`]);
+    for (const pid of stdout.match(/\d+/g) ?? []) attempt(() => process.kill(Number(pid), "SIGKILL"));
     for (const server of this.#servers.splice(0)) server.close();
     await tryRun("ip", ["netns", "delete", `quorum-${router}`]);
     rmSync(directory, { recursive: true, force: true });

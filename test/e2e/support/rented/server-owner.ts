@@ -18,8 +18,8 @@ export const commands = {
 
 /** The repository of someone who has rented servers, on a machine that reaches them. */
 export class ServerOwner extends UserRepository {
-  constructor(files = smallApp("hello", 8080), name = "shop") {
-    super(name, files);
+  constructor(files = smallApp("hello", 8080), name = "shop", parent?: string) {
+    super(name, files, parent);
   }
 
   /** Adapts the installed package's Pulumi.prod.yaml. @param more further keys of the stack file */

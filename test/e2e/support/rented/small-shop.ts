@@ -84,18 +84,26 @@ process.on("SIGTERM", () => process.exit());
 
 /** A Compose app with a web service, a worker and PostgreSQL, whose owner follows the guide to rented servers. */
 export class SmallShop extends ServerOwner {
-  constructor(name = "shop") {
-    super({}, name);
+  constructor(name = "shop", parent?: string) {
+    super({}, name, parent);
     // No daemon answers there, so quorum starts its own on the router.
     this.env = { DOCKER_HOST: `unix://${this.directory}/no.sock` };
   }
 
   /** Writes the app, installs quorum, and gets the images that `Internet` serves. @param archive another package than this checkout's */
   async create(archive?: string): Promise<void> {
-    this.write(files);
-    const installed = this.shell(`npm install --prefix ../driver pg@8.23.1 && mv ../driver/node_modules app/vendor
+    await Promise.all([this.install(archive), provideServerImages(), ensureRestic(console.log)]);
+  }
+
+  /** The part of `create` that needs no image. */
+  async install(archive?: string): Promise<void> {
+    this.writeApp();
+    await this.shell(`npm install --prefix ../driver pg@8.23.1 && mv ../driver/node_modules app/vendor
 git init --quiet && npm install -D ${archive ?? (await packageArchive())}`);
-    await Promise.all([installed, provideServerImages(), ensureRestic(console.log)]);
+  }
+
+  writeApp(): void {
+    this.write(files);
   }
 
   async adaptStack(): Promise<void> {

@@ -1,0 +1,27 @@
+import { cases } from "../../../model/cases.ts";
+import { runSequence } from "../../../model/sequence.ts";
+import type { Step } from "../journey/journey.ts";
+import type { OnLocalCluster } from "../journey/on-local-cluster.ts";
+import { busyboxImages, RealWorld } from "../real-world.ts";
+
+const sequences = [...Object.values(cases), "up web.port=3000; rollback"];
+
+/** The named sequences of test/model with its rules, side by side, each in a stack of its own. */
+export function sequenceStep(step: Step, { shop, cli }: OnLocalCluster, engine: "direct" | "plain"): void {
+  step(`${engine}: the model's named sequences break no rule`, async () => {
+    const images = await busyboxImages();
+    const results = await Promise.allSettled(
+      sequences.map(async (sequence, index) => {
+        const world = new RealWorld({ engine, port: 9580 + index, images, installed: shop, cli });
+        try {
+          await world.create();
+          await runSequence(world, sequence);
+        } finally {
+          await world.remove();
+        }
+      }),
+    );
+    const errors = results.flatMap((result) => (result.status === "rejected" ? [result.reason as Error] : []));
+    if (errors.length > 0) throw new AggregateError(errors, `${errors.length} of ${sequences.length} sequences failed`);
+  });
+}
