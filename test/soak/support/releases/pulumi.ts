@@ -10,7 +10,7 @@ interface Preview {
 }
 
 export function moveToPulumi(step: Step, fixture: OnLocalCluster): void {
-  const { shop } = fixture;
+  const { shop, site } = fixture;
   const variables = () => shop.kubectl("get deployment/api -o 'jsonpath={..env[*].name}'");
 
   step("the running stack moves into a backend, where a variable of the direct engine can be dropped", async () => {
@@ -26,7 +26,9 @@ export function moveToPulumi(step: Step, fixture: OnLocalCluster): void {
       const value = key.endsWith("PAYMENT_KEY") ? payment : databasePassword;
       await shop.typed(`pulumi config set --secret --path quorum:${key} ${value}`);
     }
-    await shop.commit();
+    // With the same code, the move fails: it does not import the migration's Job, whose variables Pulumi has in another order.
+    await shop.release("moved");
+    site.expectRelease("moved");
     expect(await shop.json("up --engine cli")).toMatchObject({
       engine: "cli",
       outputs: { controlPlane: { mode: "existing" }, urls: { web: "http://127.0.0.1:8080" } },
