@@ -118,6 +118,7 @@ export class Internet {
       ],
       ...["-addext", `subjectAltName=${sites.map((name) => `DNS:${name}`).join()}`],
     ]);
+    rmSync(dnsPidFile, { force: true });
     this.setRecords({});
     const options = [
       "keep-in-foreground",
