@@ -1,12 +1,13 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { vi } from "vitest";
+import { expect, vi } from "vitest";
+import { ownerLabel } from "../../../../components/platform/stack-labels.ts";
 import { tagBases } from "../../../../src/local/build-bases.ts";
 import { ensureImages } from "../../../../src/local/local-images.ts";
 import { dockerHost } from "../../../../src/local/tools.ts";
 import { ensureDir } from "../../../../src/system/paths.ts";
 import { ensureCondaImages } from "../../../e2e/support/official-images/conda-images.ts";
-import { kubeconfig } from "../../../e2e/support/quorum.ts";
+import { kubeconfig, kubectl } from "../../../e2e/support/quorum.ts";
 import { RealCli } from "../../../e2e/support/real-engine/real-cli.ts";
 import { binaryPath } from "../../../../src/local/toolchain/index.ts";
 import type { Fixture } from "./journey.ts";
@@ -87,10 +88,12 @@ export class OnLocalCluster implements Fixture {
     return this.shop.kubectl("get pods,jobs -o wide");
   }
 
+  /** Without `down`, which may refuse after a failed step. */
   async remove(): Promise<void> {
-    await this.#connect();
-    if (existsSync(join(this.shop.directory, "cluster.dev.yaml")))
-      await this.shop.shown("git checkout --quiet . && npx quorum down --delete-data --yes");
     this.cli.stop();
+    if (!existsSync(join(this.shop.directory, "Pulumi.yaml"))) return;
+    const owner = /\bshop-[0-9a-f]{6}\b/.exec(this.shop.read("Pulumi.yaml"))?.[0] ?? expect.fail("no owner");
+    const kinds = "namespaces,configmaps,secrets,leases,clusterroles,clusterrolebindings,priorityclasses";
+    await kubectl(["delete", kinds, "--all-namespaces", "--selector", `${ownerLabel}=${owner}`]);
   }
 }
