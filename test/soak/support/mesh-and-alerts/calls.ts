@@ -32,7 +32,7 @@ const gatewayHosts = {
   secure: behindGateway(9985, { tls: { plainPort: 8085, sni: "secure.example.com" } }),
 };
 
-/** Who may call whom, in the mesh, out of it, and beside it. */
+/** The allowed callers of services in the mesh, of external hosts, and of services without a proxy. */
 export function callSteps(step: Step, sample: Sample): void {
   const { shop, site } = sample.fixture;
   const connects = async (from: string, to: string): Promise<boolean> =>
