@@ -1,6 +1,7 @@
 import { globSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { expect } from "vitest";
+import { maintainEtcd } from "../../../e2e/support/etcd-jobs.ts";
 import { file, storeKey } from "../../../e2e/support/rented/internet.ts";
 import type { Step } from "../journey/journey.ts";
 import type { Shop } from "../journey/shop.ts";
@@ -53,10 +54,9 @@ export function archiveSteps(step: Step, { fixture: { shop } }: Cluster): void {
     ]);
     expect(shop.read("../opened/kubernetes/pki/ca.key")).toContain("PRIVATE KEY");
     expect(await shop.kubectl("get pods,cronjobs,configmaps -A -o yaml")).not.toContain(storeKey);
-    const holders = JSON.parse(await shop.kubectl("get secrets -A -o json")).items.filter(
-      ({ data = {} }) => "secretAccessKey" in data,
-    );
-    expect(holders.length).toBeLessThanOrEqual(1);
+    // The volumes' backups have the same key, in other namespaces.
+    const secrets = (await shop.kubectl("get secrets -n monitoring-agents -o 'jsonpath={.items[*].data}'")).split(" ");
+    expect(secrets.filter((data) => data.includes(btoa(storeKey)))).toHaveLength(1);
     await expectSeries('time() - quorum:etcd_care_success_time_seconds{task="backup"} < 300');
   });
 
@@ -78,10 +78,8 @@ export function archiveSteps(step: Step, { fixture: { shop } }: Cluster): void {
   });
 
   step("the maintenance reports the members' sizes and the end of the certificates", async () => {
-    const job = `maintenance-${Date.now()} -n kube-system`;
-    await shop.kubectl(`create job ${job} --from cronjob/etcd-maintenance`);
-    await shop.kubectl(`wait --for condition=Complete --timeout 180s job/${job}`);
-    expect((await shop.kubectl(`logs job/${job}`)).match(/:2379: [\d.]+ MiB/g)?.length).toBeGreaterThanOrEqual(3);
+    const log = await maintainEtcd((args) => shop.kubectl(args.join(" ")));
+    expect(log.match(/:2379: [\d.]+ MiB/g)?.length).toBeGreaterThanOrEqual(3);
     await expectSeries(
       'quorum_control_plane_certificate_end_timestamp_seconds{certificate="API server"} - time() > 30 * 86400',
     );
