@@ -1,4 +1,5 @@
 import { beforeAll, describe } from "vitest";
+import { ensureImages } from "../../../src/local/local-images.ts";
 import { smallServer } from "../../e2e/support/rented/small-shop.ts";
 import { journey } from "../support/journey/journey.ts";
 import { OnServers } from "../support/journey/on-servers.ts";
@@ -15,7 +16,11 @@ const fixture = new OnServers({
 });
 const cluster = new Cluster(fixture, [first, ...others]);
 
-beforeAll(() => ensurePrevious(console.log));
+beforeAll(async () => {
+  await ensurePrevious(console.log);
+  // etcd's backups reach their store with it.
+  await ensureImages(["rclone"], console.log);
+});
 
 journey("three-servers", fixture, (step) => {
   growthStep(step, cluster);

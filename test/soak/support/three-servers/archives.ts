@@ -19,8 +19,11 @@ export async function addArchives(shop: Shop): Promise<void> {
   const [accessKeyId, secretAccessKey] = [{ secure: "unset" }, { secure: "unset" }];
   const caCertificate = readFileSync(file("site.crt"), "utf8");
   const s3 = { endpoint: "https://s3.example.com:9000", bucket: "quorum-prod", prefix: "etcd", caCertificate };
+  const store = { s3: { ...s3, accessKeyId, secretAccessKey } };
+  // The steps count archives, so the first scheduled one is an hour away.
+  const schedule = `${new Date().getUTCMinutes()} * * * *`;
   shop.edit({
-    "controlPlane/etcd/backup": { recipients: [recipient], store: { s3: { ...s3, accessKeyId, secretAccessKey } } },
+    "controlPlane/etcd/backup": { recipients: [recipient], store, schedule },
     "policy/exceptions": undefined,
   });
   for (const key of ["accessKeyId", "secretAccessKey"])
@@ -37,6 +40,7 @@ export function archiveSteps(step: Step, { fixture: { shop } }: Cluster): void {
   const expectSeries = (expression: string) => expect.poll(() => shop.query(expression), patiently).toContain("=>");
 
   step("an archive is encrypted and listed, passes its drills, and opens only with its key", async () => {
+    const began = Math.floor(Date.now() / 1000);
     const archive = await fetchNewArchive(shop);
     const stored = readFileSync(archives().at(-1) ?? "");
     expect(stored.subarray(0, 21).toString()).toBe("age-encryption.org/v1");
@@ -57,7 +61,7 @@ export function archiveSteps(step: Step, { fixture: { shop } }: Cluster): void {
     // The volumes' backups have the same key, in other namespaces.
     const secrets = (await shop.kubectl("get secrets -n monitoring-agents -o 'jsonpath={.items[*].data}'")).split(" ");
     expect(secrets.filter((data) => data.includes(btoa(storeKey)))).toHaveLength(1);
-    await expectSeries('time() - quorum:etcd_care_success_time_seconds{task="backup"} < 300');
+    await expectSeries(`quorum:etcd_care_success_time_seconds{task="backup"} >= ${began}`);
   });
 
   step("a backup fails without its store, a damaged archive fails its drill, and Prometheus has both", async () => {
@@ -65,14 +69,14 @@ export function archiveSteps(step: Step, { fixture: { shop } }: Cluster): void {
     renameSync(bucket, `${bucket}-away`);
     await shop.exits(1, "npx quorum backup run etcd").finally(() => renameSync(`${bucket}-away`, bucket));
     expect(archives()).toEqual(before);
-    await expectSeries('quorum:etcd_care_last_run_succeeded{task="backup"} == 0');
 
     const latest = before.at(-1) ?? "";
     const bytes = readFileSync(latest);
     const middle = bytes.length >> 1;
-    writeFileSync(latest, bytes.fill(bytes.readUInt8(middle) ^ 1, middle, middle + 1));
+    writeFileSync(latest, bytes.fill(0, middle, middle + 16));
     await shop.exits(1, "npx quorum backup drill etcd");
-    await expectSeries('quorum:etcd_care_last_run_succeeded{task="drill"} == 0');
+    for (const task of ["backup", "drill"])
+      await expectSeries(`quorum:etcd_care_last_run_succeeded{task="${task}"} == 0`);
     await shop.shown("npx quorum backup run etcd\nnpx quorum backup drill etcd");
     expect(archives()).toHaveLength(before.length + 1);
   });

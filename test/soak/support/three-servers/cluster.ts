@@ -1,5 +1,7 @@
 import { expect } from "vitest";
 import { parse } from "yaml";
+import { serviceState } from "../../../../src/local/background-service.ts";
+import { internalApiName } from "../../../../src/plan/control-plane/layout/index.ts";
 import type { RentedServer } from "../../../e2e/support/rented/servers.ts";
 import { etcdContainer } from "../broken-etcd.ts";
 import { onServer, type OnServers } from "../journey/on-servers.ts";
@@ -32,8 +34,12 @@ export class Cluster {
     this.#all = all;
   }
 
+  #entryOf(host: Host): { readonly address?: string; readonly hostKey?: string } {
+    return parse(this.fixture.shop.read("Pulumi.prod.yaml")).config["quorum:controlPlane"].hosts[host] ?? {};
+  }
+
   serverOf(host: Host): RentedServer {
-    const { address } = parse(this.fixture.shop.read("Pulumi.prod.yaml")).config["quorum:controlPlane"].hosts[host];
+    const { address } = this.#entryOf(host);
     return this.#all.find((server) => server.address === address) ?? expect.fail(`no server has ${address}`);
   }
 
@@ -54,12 +60,33 @@ export class Cluster {
     });
   }
 
+  /** Whether `rent` has given that server to the host. It may then have joined, so a repeated step must not create it again. */
+  hasRented(host: Host, number: number): boolean {
+    const { address, hostKey } = this.#entryOf(host);
+    return address === this.#all[number - 1]?.address && hostKey !== undefined;
+  }
+
+  /** Starts a server that a failed step has left off. */
+  async ensureOn(host: Host): Promise<void> {
+    const server = this.serverOf(host);
+    if (serviceState(server.name) === "running") return;
+    await server.powerOn();
+    await this.expectWhole();
+    this.fixture.pointAt(...this.servers);
+  }
+
+  /** Asks the host that no step loses alone. The kubeconfig has only the first host's address. */
+  kubectl(args: string): Promise<string> {
+    const { address } = this.serverOf("server-3");
+    return this.fixture.shop.kubectl(`--server https://${address}:6443 --tls-server-name ${internalApiName} ${args}`);
+  }
+
   etcdctl(host: Host, args: string): Promise<string> {
     const pki = "/etc/kubernetes/pki/etcd";
-    const login = `--cacert ${pki}/ca.crt --cert ${pki}/healthcheck-client.crt --key ${pki}/healthcheck-client.key`;
+    const login = `--endpoints https://127.0.0.1:2379 --cacert ${pki}/ca.crt --cert ${pki}/healthcheck-client.crt --key ${pki}/healthcheck-client.key`;
     return onServer(
       this.serverOf(host),
-      `ctr -n k8s.io tasks exec --exec-id test-$$ ${etcdContainer} etcdctl ${login} ${args}`,
+      `ctr -n k8s.io tasks exec --exec-id test-$$ ${etcdContainer} etcdctl ${login} ${args} </dev/null`,
     );
   }
 
@@ -73,7 +100,7 @@ export class Cluster {
   async expectWhole(): Promise<void> {
     const { shop } = this.fixture;
     const ready = `get nodes -o 'jsonpath={..conditions[?(@.type=="Ready")].status}'`;
-    await expect.poll(() => shop.kubectl(ready), patiently).toBe("True True True");
+    await expect.poll(() => this.kubectl(ready), patiently).toBe("True True True");
     for (const host of hosts) {
       const { address } = this.serverOf(host);
       await expect.poll(() => this.etcdctl(host, "endpoint health 2>&1"), patiently).toContain("is healthy");
@@ -126,7 +153,7 @@ export class Cluster {
   /** Kubernetes has every write that it has ever acknowledged. */
   async expectWrites(): Promise<void> {
     const { shop } = this.fixture;
-    const names = new Set((await shop.kubectl("get configmaps -n ledger -o 'jsonpath={..metadata.name}'")).split(" "));
+    const names = new Set((await this.kubectl("get configmaps -n ledger -o 'jsonpath={..metadata.name}'")).split(" "));
     const acknowledged = shop.read("../acknowledged").match(/^\S+/gm) ?? expect.fail("no write was acknowledged");
     expect(acknowledged.filter((name) => !names.has(name))).toEqual([]);
   }

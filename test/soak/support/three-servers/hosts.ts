@@ -1,9 +1,11 @@
-import { expect } from "vitest";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { expect, vi } from "vitest";
 import { partVersion } from "../../../../src/local/toolchain/index.ts";
 import type { Step } from "../journey/journey.ts";
 import { onServer } from "../journey/on-servers.ts";
 import { addArchives, archives, fetchNewArchive, keyFile } from "./archives.ts";
-import { type Cluster, hosts, patiently } from "./cluster.ts";
+import { type Cluster, type Host, hosts, patiently } from "./cluster.ts";
 
 const up = "npx quorum up";
 const operate = "npx quorum control-plane";
@@ -13,10 +15,10 @@ const unchanged = { summary: { created: 0, changed: 0, deleted: 0 } };
 const failoverSeconds = 30;
 
 /** What no operation on hosts may change: the pod templates, and the migration's Job. */
-const appOf = ({ fixture: { shop } }: Cluster): Promise<string[]> =>
+const appOf = (cluster: Cluster): Promise<string[]> =>
   Promise.all([
-    shop.kubectl("get deployments web worker -n apps -o 'jsonpath={..template} {..generation}'"),
-    shop.kubectl("get jobs -n apps -l quorum.dev/job=migrate -o 'jsonpath={.items[*].metadata.uid}'"),
+    cluster.kubectl("get deployments web worker -n apps -o 'jsonpath={..template} {..generation}'"),
+    cluster.kubectl("get jobs -n apps -l quorum.dev/job=migrate -o 'jsonpath={.items[*].metadata.uid}'"),
   ]);
 
 /** Part 3 of the guide to rented servers. */
@@ -26,7 +28,8 @@ export function growthStep(step: Step, cluster: Cluster): void {
   step("one server grows to three, each of which serves, and up makes etcd's first archive once", async () => {
     await cluster.prepareWrites();
     shop.addKeys("server-2");
-    for (const number of [2, 3] as const) await cluster.rent(`server-${number}`, number);
+    const missing = ([2, 3] as const).filter((number) => !cluster.hasRented(`server-${number}`, number));
+    await Promise.all(missing.map((number) => cluster.rent(`server-${number}`, number)));
     shop.edit({ "images/registry": "registry.example.com/shop" });
     await addArchives(shop);
     await shop.commit();
@@ -44,11 +47,12 @@ export function growthStep(step: Step, cluster: Cluster): void {
 export function lossSteps(step: Step, cluster: Cluster): void {
   const { fixture } = cluster;
   const { shop, site } = fixture;
-  const awaitFailure = () => expect.poll(() => shop.kubectl("get nodes"), patiently).toContain("NotReady");
+  const awaitFailure = () => expect.poll(() => cluster.kubectl("get nodes"), patiently).toContain("NotReady");
 
   step(
     "the leader's server loses power: writes go on, a release is deployed and rolled back, and it returns",
     async () => {
+      await cluster.ensureOn("server-2");
       // The database is on the first server.
       const [lost, { id }] = [cluster.serverOf("server-2"), await cluster.member("server-2")];
       for (const host of hosts)
@@ -74,17 +78,22 @@ export function lossSteps(step: Step, cluster: Cluster): void {
 
   step("the first server is destroyed, and replace brings back its data, but not the checkout's code", async () => {
     const [before, began] = [await appOf(cluster), Date.now()];
-    await shop.shown("npx quorum backup run db/data");
+    const isRepeated = cluster.hasRented("server-1", 4);
+    const destroy = async () => {
+      await site.withOutage("pages", async () => {
+        await cluster.serverOf("server-1").remove();
+        fixture.pointAt(...cluster.servers.slice(1));
+        await Promise.all([awaitFailure(), cluster.rent("server-1", 4)]);
+      });
+      const database = (await shop.status()).workloads.find(({ name }) => name === "db");
+      expect(database?.problems.length).toBeGreaterThan(0);
+      await shop.commit();
+      await shop.exits(1, `${operate} replace server-1`);
+    };
+    if (!isRepeated) await shop.shown("npx quorum backup run db/data");
     const pause = await cluster.underWrites(() =>
       site.withRestore("database", began, async () => {
-        await site.withOutage("pages", async () => {
-          await cluster.serverOf("server-1").remove();
-          fixture.pointAt(...cluster.servers.slice(1));
-          await Promise.all([awaitFailure(), cluster.rent("server-1", 4)]);
-        });
-        expect((await shop.status()).workloads.find(({ name }) => name === "db")?.problems).not.toEqual([]);
-        await shop.commit();
-        await shop.exits(1, `${operate} replace server-1`);
+        if (!isRepeated) await destroy();
         await shop.shown(`${operate} replace server-1 --yes`);
         await shop.commit();
       }),
@@ -108,16 +117,26 @@ export function operationSteps(step: Step, cluster: Cluster): void {
     shop.edit({ "controlPlane/kubernetesVersion": version.slice(1) });
     await shop.commit();
     const seed = Number(process.env["QUORUM_SEED"] ?? Date.now() % 1000);
-    const host = hosts[seed % hosts.length] ?? expect.fail();
-    console.log(`QUORUM_SEED=${seed} kills it as it upgrades ${host}`);
-    const hasBegun = async () =>
-      (await cluster.serverOf(host).trySsh("pgrep -f '[k]ubeadm upgrade (apply|node)'")).code === 0;
+    const hasNewEtcd = async (host: Host) => `v${(await cluster.member(host)).version}` === partVersion("etcd");
+    // A failed run may have upgraded some.
+    const done = await Promise.all(hosts.map(hasNewEtcd));
+    const left = hosts.filter((_, index) => !done[index]);
+    const killAt = async (host: Host) => {
+      console.log(`QUORUM_SEED=${seed} kills it as it upgrades ${host}`);
+      const killed = shop.start(upgrade);
+      const hasBegun = async () =>
+        (await cluster.serverOf(host).trySsh("pgrep -f '[k]ubeadm upgrade (apply|node)'")).code === 0;
+      let hasEnded = false;
+      void killed.ended.finally(() => (hasEnded = true));
+      // The other hosts may come first, which takes longer than `until` waits.
+      await vi.waitUntil(async () => hasEnded || (await hasBegun()), { timeout: 1_200_000, interval: 3000 });
+      expect(await killed.signal("KILL"), killed.output()).toBe(137);
+    };
+    const host = left[seed % left.length];
     // A drain stops the database, whose volume cannot move.
     const pause = await cluster.underWrites(() =>
       site.withOutage("database", async () => {
-        const killed = shop.start(upgrade);
-        await killed.until(hasBegun);
-        await killed.signal("KILL");
+        if (host !== undefined) await killAt(host);
         await shop.shown(upgrade);
       }),
     );
@@ -137,6 +156,9 @@ export function operationSteps(step: Step, cluster: Cluster): void {
     expect((await serials()).filter((each) => before.includes(each))).toEqual([]);
     expect(await appOf(cluster)).toEqual(app);
     await cluster.expectWhole();
+    const { steps } = await shop.json<{ steps: { action: string }[] }>("preview");
+    expect(steps).not.toEqual([]);
+    expect(steps.filter(({ action }) => action !== "same")).toEqual([]);
   });
 }
 
@@ -144,16 +166,24 @@ export function recoveryStep(step: Step, cluster: Cluster): void {
   const { fixture } = cluster;
   const { shop, site } = fixture;
   const authority = () => onServer(cluster.serverOf("server-3"), "sha256sum </etc/kubernetes/pki/ca.crt");
-
-  step("all servers are lost, and an archive brings back the cluster with its CAs, Secrets and data", async () => {
+  /** Has the result of `save`, as a repeated step may find no cluster. */
+  const savedFile = "../saved.json";
+  const save = async () => {
     const [before, app, began] = [await authority(), await appOf(cluster), Date.now()];
+    await shop.kubectl("delete secret/opened configmap/later -n ledger --ignore-not-found");
     await shop.kubectl("create secret generic opened -n ledger --from-literal word=kept");
     await shop.shown("npx quorum backup run db/data");
     const archive = await fetchNewArchive(shop);
     await shop.kubectl("create configmap later -n ledger");
+    return { before, app, began, archive };
+  };
+
+  step("all servers are lost, and an archive brings back the cluster with its CAs, Secrets and data", async () => {
+    if (!existsSync(join(shop.directory, savedFile))) shop.write({ [savedFile]: JSON.stringify(await save()) });
+    const { before, app, began, archive } = JSON.parse(shop.read(savedFile)) as Awaited<ReturnType<typeof save>>;
     await site.withRestore("site", began, async () => {
       for (const server of cluster.servers) await server.remove();
-      for (const [index, host] of hosts.entries()) await cluster.rent(host, index + 5);
+      await Promise.all(hosts.map((host, index) => cluster.rent(host, index + 5)));
       await shop.commit();
       fixture.pointAt(...cluster.servers);
       const recover = `${operate} recover --dead ${hosts.join()} --from ${archive} --yes`;
