@@ -11,7 +11,11 @@ import { traceSteps } from "../support/mesh-and-alerts/traces.ts";
 
 /** A server that is sold with 8 GiB, as a mesh needs. */
 const server = new RentedServer(1, 7800);
-const fixture = new OnServers({ servers: [server] });
+const fixture = new OnServers({
+  servers: [server],
+  // The mesh's build `stock` needs a mirror. Added later, that would replace every pod.
+  prepare: (shop) => shop.edit({ "images/mirror": "registry.example.com" }),
+});
 const sample = new Sample(fixture, server);
 
 beforeAll(() => ensureImages(["istiod", "istio-proxy", "istio-cni", "zipkin"], console.log));

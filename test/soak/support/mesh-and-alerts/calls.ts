@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { expect } from "vitest";
+import { expect, onTestFinished } from "vitest";
 import { shellQuote } from "../../../../src/plan/util/index.ts";
 import { file, internet } from "../../../e2e/support/rented/internet.ts";
 import type { Step } from "../journey/journey.ts";
@@ -13,7 +13,7 @@ const denied = "403 RBAC: access denied";
 const plainService = (calls: readonly string[]) => ({
   image: "busybox:1.37.0",
   command: ["sh", "-c", "trap exit TERM; httpd -f -p 8080 & wait"],
-  ...{ port: 8080, replicas: 1, mesh: false, calls, probes: { command: ["true"] } },
+  ...{ port: 8080, protocol: "http", replicas: 1, mesh: false, calls, probes: { command: ["true"] } },
   resources: { cpuMillis: 5, memoryMiB: 16 },
 });
 
@@ -35,10 +35,19 @@ const gatewayHosts = {
 /** The allowed callers of services in the mesh, of external hosts, and of services without a proxy. */
 export function callSteps(step: Step, sample: Sample): void {
   const { shop, site } = sample.fixture;
-  const connects = async (from: string, to: string): Promise<boolean> =>
-    (await shop.typed(`npx quorum exec ${from} -- sh -c 'wget -T 2 -S -O - http://${to}:8080 2>&1 || true'`)).includes(
-      "HTTP/1",
-    );
+  // The option -T crashes Debian's build of this wget.
+  const fromLeft = (url: string): Promise<string> =>
+    shop.typed(`npx quorum exec left -- sh -c 'timeout 3 wget -S -O - ${url} 2>&1 || true'`);
+  const reachedByLeft = async (): Promise<string[]> => {
+    const services = ["left", "right"];
+    const answers = await Promise.all(services.map((service) => fromLeft(`http://${service}:8080`)));
+    return services.filter((_, index) => answers[index]?.includes("HTTP/1"));
+  };
+  /** Runs some work without the Sidecars that limit what the proxy of a service knows. `up` brings them back. */
+  async function withoutSidecars(service: string, work: () => Promise<void>): Promise<void> {
+    await shop.kubectl(`delete sidecars.networking.istio.io default ${service} -n apps`);
+    await work().finally(() => shop.shown("npx quorum up"));
+  }
   const outside = (port: number) => `http://${internet}:${port}/send`;
 
   step("the running shop moves into a mesh, whose services reach nothing that they do not declare", async () => {
@@ -51,7 +60,7 @@ export function callSteps(step: Step, sample: Sample): void {
     expect(await shop.kubectl("get namespace apps --show-labels")).toContain("enforce=restricted");
     expect(await sample.one("front", pay)).toMatch(/^502 /);
     expect(await sample.one("svcb/svcb-v0-1", outside(msgd.port))).toMatch(refused);
-    expect([await connects("left", "right"), await connects("left", "left")]).toEqual([true, false]);
+    expect(await reachedByLeft()).toEqual(["right"]);
   });
 
   step("only its declared callers reach an external host, and a removed call is denied", async () => {
@@ -71,7 +80,7 @@ export function callSteps(step: Step, sample: Sample): void {
     for (const from of ["svcb/svcb-v0-1", "front", "stranger", "svca"])
       for (const url of [`http://${internet}/v2/`, `https://${address}:6443/`, `http://${address}:10248/`])
         expect(await sample.one(from, url), `${from} to ${url}`).toMatch(refused);
-    expect([await connects("left", "right"), await connects("left", "left")]).toEqual([false, true]);
+    expect(await reachedByLeft()).toEqual(["left"]);
   });
 
   step("the egress gateway carries requests and streams, verifies TLS, and admits only declared callers", async () => {
@@ -98,7 +107,7 @@ export function callSteps(step: Step, sample: Sample): void {
     expect(await passed("echo", 9986, "upstream_cx_total")).toBeGreaterThan(0);
 
     expect(await sample.one("front", outside(8085))).toMatch(/^503 /);
-    expect(hosts.output()).toMatch(/name secure\.example\.com[^]*alert unknown ca/);
+    await expect.poll(hosts.output, { timeout: 10_000 }).toMatch(/name secure\.example\.com[^]*alert unknown ca/);
 
     expect(await sample.one("stranger", outside(9988))).toMatch(/^200 /);
     for (const [from, port] of [
@@ -108,10 +117,10 @@ export function callSteps(step: Step, sample: Sample): void {
     ] as const)
       expect(await sample.one(from, outside(port)), `${from} to ${port}`).toMatch(refused);
     // Without the caller's own Sidecar, the next boundary holds.
-    await shop.kubectl("delete sidecars.networking.istio.io default stranger -n apps");
-    await expect.poll(() => sample.one("stranger", outside(9987)), patiently).toBe(denied);
-    expect(await sample.one("stranger", outside(9988))).toMatch(/^200 /);
-    await shop.shown("npx quorum up");
+    await withoutSidecars("stranger", async () => {
+      await expect.poll(() => sample.one("stranger", outside(9987)), patiently).toBe(denied);
+      expect(await sample.one("stranger", outside(9988))).toMatch(/^200 /);
+    });
     expect(await shop.json("up")).toMatchObject({ summary: { created: 0, changed: 0, deleted: 0 } });
   });
 
@@ -128,11 +137,11 @@ export function callSteps(step: Step, sample: Sample): void {
       }),
     });
     await shop.kubectl("apply -f ../open.json");
-    await shop.kubectl("delete sidecars.networking.istio.io default front -n apps");
-    await expect.poll(() => sample.one("front", notify), patiently).toBe(denied);
-    const url = `http://${await sample.podField("svcb", ".status.podIP")}:8080/notify`;
-    expect(await shop.typed(`npx quorum exec left -- sh -c 'wget -T 5 -O - ${url} 2>&1 || true'`)).toContain("reset");
-    await shop.kubectl("delete -f ../open.json");
-    await shop.shown("npx quorum up");
+    onTestFinished(async () => void (await shop.kubectl("delete -f ../open.json")));
+    await withoutSidecars("front", async () => {
+      await expect.poll(() => sample.one("front", notify), patiently).toBe(denied);
+      const url = `http://${await sample.podField("svcb", ".status.podIP")}:8080/notify`;
+      expect(await fromLeft(url)).toContain("reset");
+    });
   });
 }

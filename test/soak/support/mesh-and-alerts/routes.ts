@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import type { Step } from "../journey/journey.ts";
-import { notify, pay, times } from "../pay-chain.ts";
+import { half, notify, pay, times } from "../pay-chain.ts";
 import { patiently, type Sample } from "./sample.ts";
 
 const slowMillis = 1500;
@@ -33,20 +33,39 @@ export function routeSteps(step: Step, sample: Sample): void {
     expect(Math.abs((seen[paid(version)] ?? 0) - count / 2), JSON.stringify(seen)).toBeLessThan(2 * Math.sqrt(count));
   }
 
+  /** Pays until some work has ended, and once more. @returns the different outcomes */
+  async function paymentsDuring(work: () => Promise<unknown>): Promise<string[]> {
+    const outcomes = new Set<string>();
+    let hasEnded = false;
+    const keepPaying = async (): Promise<void> => {
+      for (let isLast = false; !isLast;) {
+        isLast = hasEnded;
+        const { seen } = await sample.ask("front", pay, { count: 1_000_000, seconds: isLast ? 2 : 8 });
+        for (const outcome of Object.keys(seen)) outcomes.add(outcome);
+      }
+    };
+    await Promise.all([keepPaying(), work().finally(() => (hasEnded = true))]);
+    return [...outcomes].sort();
+  }
+
   step("weights hold, and all requests move to one version without a failure", async () => {
+    // A failed run of this step may have moved them already.
+    if (shop.read("Pulumi.prod.yaml").includes("x-to"))
+      await sample.up({ "services/svcb/versions": half, "services/svcb/route": undefined });
     await expectHalf("v0.2", 1000);
-    const watched = sample.ask("front", pay, { count: 1_000_000, seconds: 45 });
-    await sample.up({
-      "services/svcb/versions": {
-        ...{ "v0.1": { weight: 0 }, "v0.2": { weight: 100 } },
-        ...{ bad: { weight: 0, env: bad }, slow: { weight: 0, env: { DELAY_MILLIS: String(slowMillis) } } },
-      },
-      "services/svcb/route": {
-        matches: [toward("bad", { retries: twice }), toward("slow", { timeoutMillis: 500, retries: never })],
-      },
-    });
+    const outcomes = await paymentsDuring(() =>
+      sample.up({
+        "services/svcb/versions": {
+          ...{ "v0.1": { weight: 0 }, "v0.2": { weight: 100 } },
+          ...{ bad: { weight: 0, env: bad }, slow: { weight: 0, env: { DELAY_MILLIS: String(slowMillis) } } },
+        },
+        "services/svcb/route": {
+          matches: [toward("bad", { retries: twice }), toward("slow", { timeoutMillis: 500, retries: never })],
+        },
+      }),
+    );
+    expect(outcomes).toEqual([paid("v0.1"), paid("v0.2")]);
     expect((await sample.ask("front", pay, { count: 200, width: 4 })).seen).toEqual({ [paid("v0.2")]: 200 });
-    expect(Object.keys((await watched).seen).sort()).toEqual([paid("v0.1"), paid("v0.2")]);
   });
 
   step("a slow version times out, and a failing one is retried as often as the route says", async () => {
@@ -78,14 +97,16 @@ export function routeSteps(step: Step, sample: Sample): void {
     expect(received).toBe(40 - (seen[overflow] ?? 0));
   });
 
-  /** Waits until Prometheus has counted requests to a version, as a canary's check needs. */
+  /** Waits until Prometheus has counted requests to a canary and to v0.2, as a canary's check needs. */
   const awaitMetrics = (version: string) =>
     expect
       .poll(async () => {
         await sample.ask("front", pay, { count: 60, width: 4 });
-        return shop.query(`sum(increase(application_api{pod=~"svcb-${version}.*", url="/notify"}[3m])) > 60`);
+        return shop.query(
+          `count(sum by (version) (increase(application_api{service="svcb", version=~"v0.2|${version}"}[2m])) > 60)`,
+        );
       }, patiently)
-      .toContain("=>");
+      .toContain("=> 2");
 
   step("a bad canary gets no further step, and outlier detection ejects it", async () => {
     await sample.up({
@@ -115,7 +136,7 @@ export function routeSteps(step: Step, sample: Sample): void {
       // Latency here depends on the machine's other work.
       "services/svcb/canary": { to: "v0.3", steps: [25, 50, 100], at: 1, minRequests: 30, slowerPercent: 1000 },
     });
-    await awaitMetrics("v0-3");
+    await awaitMetrics("v0.3");
     await sample.up({ "services/svcb/canary/at": 2 });
     await expectHalf("v0.3", 400);
   });

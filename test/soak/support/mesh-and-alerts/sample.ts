@@ -13,8 +13,8 @@ export const patiently = { timeout: 120_000, interval: 1000 };
 /** `Internet` answers for msgd. */
 export const msgd = { address: internet, port: 9997, protocol: "http" };
 
-/** Requests come from a second Node.js process in the same container. */
-const resources = { cpuMillis: 10, memoryMiB: 96, memoryLimitMiB: 256 };
+/** Requests come from up to two more Node.js processes in the same container. */
+const resources = { cpuMillis: 10, memoryMiB: 96, memoryLimitMiB: 512 };
 export const sampleService = (role: string, more: object = {}) => ({
   ...{ image: "sample", role, replicas: 1, scrape: true, resources: { ...resources } },
   ...more,
@@ -34,10 +34,16 @@ const keys = {
     env: { SEND_URL: `http://${msgd.address}:${msgd.port}` },
     versions: half,
   }),
-  // The tests' proxies are Envoy's own release. The server has two cores.
-  mesh: { ...smallMesh, build: "stock" },
+  // The tests' proxies are Envoy's own release. The server must have room for 13 of them, and for rollouts.
+  mesh: {
+    ...smallMesh,
+    build: "stock",
+    proxy: { ...smallMesh.proxy, memoryMiB: 64 },
+    telemetry: { samplingPercent: 100 },
+  },
   "monitoring/zipkin": { enabled: true, cpuMillis: 20 },
   "monitoring/collector/gateway/cpuMillis": 10,
+  "monitoring/alertmanager/groupWaitSeconds": 5,
   "monitoring/alertmanager/deadMansSwitch": { url: { secure: "unset" } },
 };
 
@@ -75,8 +81,10 @@ export class Sample extends PayChain {
     return shop.exits(code, "npx quorum up");
   }
 
-  /** A field of the first pod of a service. */
+  /** A field of the latest pod of a service, as an earlier one may still drain. */
   podField(service: string, path: string): Promise<string> {
-    return this.fixture.shop.kubectl(`get pods -n apps -l app=${service} -o 'jsonpath={.items[0]${path}}'`);
+    return this.fixture.shop.kubectl(
+      `get pods -n apps -l app=${service} --sort-by .metadata.creationTimestamp -o 'jsonpath={.items[-1]${path}}'`,
+    );
   }
 }
