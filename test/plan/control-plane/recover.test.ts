@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { rmSync } from "node:fs";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
 import { formatOperation } from "../../../src/plan/control-plane/operations/format-operation.ts";
 import {
@@ -427,6 +427,42 @@ Healthy voters of all voters of etcd, and how many more can fail without stoppin
     expect(host.read("etc/kubernetes/quorum/recoveries/under-way")).toContain(recovery.id);
     expect(host.has("etc/kubernetes/manifests/quorum-kube-vip.yaml")).toBe(!served);
     rmSync(host.root, { recursive: true });
+  });
+
+  describe("a new machine without etcdutl", () => {
+    const image = "registry.k8s.io/etcd:3.7.0-0";
+    const restoreWith = (pull: string) => {
+      const of = { ...recovery, source: snapshot };
+      const { steps } = recoverOperation(of);
+      const host = new FakeHost();
+      onTestFinished(() => rmSync(host.root, { recursive: true }));
+      host.write("run/containerd/containerd.sock", "");
+      host.write("proc/sys/net/ipv4/ip_forward", "1");
+      host.program("ip", "echo '2: eth0 inet 192.0.2.1/24 scope global eth0'");
+      host.kubeadm('"config images list"*', `grep -qs ClusterConfiguration "$5" && echo ${image}`);
+      host.program("mountpoint", "exit 1");
+      host.program(
+        "ctr",
+        `case "$*" in *pull*) ${pull} ;; *status*) echo '{"revision":17}' ;; *restore*) while [ "$1" != --data-dir ]; do shift; done; mkdir -p "$2/member" ;; esac`,
+      );
+      host.write(copyOf(of), "the snapshot");
+      host.run(steps[0]?.script ?? "exit 1");
+      const restore = steps.find(({ what }) => what.startsWith("restores the data"));
+      return { host, refusal: host.refusal(restore?.script ?? "exit 1") };
+    };
+
+    it("restores a snapshot with the image that kubeadm will run", () => {
+      const { host, refusal } = restoreWith("true");
+      expect(refusal).toBe("");
+      expect(host.calls("ctr")).toContain(`ctr -n k8s.io images pull ${image}`);
+      expect(host.has("var/lib/etcd/member")).toBe(true);
+    });
+
+    it("does not blame the snapshot if that image cannot be pulled", () => {
+      const { refusal } = restoreWith("exit 1");
+      expect(refusal).toContain(`image ${image} cannot be pulled`);
+      expect(refusal).not.toContain("damaged");
+    });
   });
 
   it("restores every member of a host that has several from one file, at the same revision", () => {

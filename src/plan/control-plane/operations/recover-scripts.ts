@@ -1,4 +1,4 @@
-import { encryptionDirectory } from "../hardening/index.ts";
+import { encryptionDirectory, initDocuments, toYaml } from "../hardening/index.ts";
 import {
   adminKubeconfig,
   apiPort,
@@ -58,6 +58,12 @@ export class RecoveryScripts {
         name === `${first.name}-balancer` ? unlessServing(`(\n${script})`) : `(\n${script})`,
       ),
       this.note(),
+      // It names the image of etcd, which has the etcdutl that restores the data before `kubeadm init`.
+      putFile(
+        `${this.folder}/kubeadm.yaml`,
+        "600",
+        toYaml(initDocuments(context.settings, context.plan, context.mirror)),
+      ),
     );
   }
 

@@ -34,6 +34,8 @@ export function restoreScript(
     etcdUtility,
     waitForKubeadmLines(host),
     `[ ! -e ${directory}/restored ] || exit 0`,
+    // A missing program must not be reported as a damaged snapshot.
+    `find_etcdutl`,
     `status=$(etcd_utl snapshot status ${file} -w json) || fail "the snapshot is damaged; use another one: --from FILE"`,
     `echo "$status" >&2`,
     `revision=$(echo "$status" | sed -n 's|.*"revision":\\([0-9]*\\).*|\\1|p')`,
