@@ -3,6 +3,7 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { etcdJobNames, type EtcdJobName, etcdJobTimes } from "../../src/plan/control-plane/etcd-jobs/index.ts";
 import { textfileDirectory } from "../../src/plan/monitoring/index.ts";
+import type { ResourceSettings } from "../../src/plan/services/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import { restrictedContainer } from "../platform/restricted.ts";
 import { programText } from "../programs/program-text.ts";
@@ -38,7 +39,7 @@ export interface EtcdJob {
   readonly files: readonly string[];
   /** Settings of the script. */
   readonly settings: object;
-  readonly resources: { readonly cpuMillis: number; readonly memoryMiB: number; readonly ephemeralMiB: number };
+  readonly resources: ResourceSettings & { readonly ephemeralMiB: number };
   readonly env?: readonly EnvVar[];
   readonly volumes?: readonly Volume[];
   readonly mounts?: readonly VolumeMount[];
@@ -150,10 +151,13 @@ function podSpec(
   };
 }
 
-/** All tasks prefer the same host, as the restore drill uses files that the backup has left there. */
+/**
+ * All tasks prefer the same host, as the restore drill uses files that the backup has left there. The weights are far apart, or the
+ * scheduler's liking for an emptier host would decide.
+ */
 function preferences(hosts: readonly string[]) {
   return hosts.slice(0, 10).map((host, index) => ({
-    weight: Math.max(1, 100 - 30 * index),
+    weight: Math.ceil(100 / 5 ** index),
     preference: { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: [host] }] },
   }));
 }

@@ -33,6 +33,9 @@ export class RestoreDrill extends pulumi.ComponentResource {
     const { cluster, quotaMiB, memoryMiB, archives } = args;
     const store = archives.parts("drill");
     const drill = { enabled: true, schedule: args.schedule, timeZone: args.timeZone, memoryMiB };
+    const settings = { etcd: { quotaMiB, drill } };
+    // The drill needs the key that the backup has left, so it must fit on every host on which the backup does.
+    const requestMiB = Math.min(memoryMiB, etcdJobResources("backup", settings).memoryMiB);
     this.cronJob = createEtcdJob(
       name,
       args,
@@ -45,7 +48,7 @@ export class RestoreDrill extends pulumi.ComponentResource {
           state: etcdJobPaths.state,
           metrics: etcdJobPaths.metrics,
         },
-        resources: etcdJobResources("drill", { etcd: { quotaMiB, drill } }),
+        resources: { ...etcdJobResources("drill", settings), memoryMiB: requestMiB, memoryLimitMiB: memoryMiB },
         env: store.env,
         initContainers: store.initContainers,
         mounts: store.mounts,

@@ -126,9 +126,16 @@ describe("etcd backup and maintenance", () => {
     const preferred = spec.affinity.nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution;
     expect(preferred.map(({ weight, preference }: any) => [weight, preference.matchExpressions[0].values[0]])).toEqual([
       [100, "cp-a"],
-      [70, "cp-b"],
-      [40, "cp-c"],
+      [20, "cp-b"],
+      [4, "cp-c"],
     ]);
+  });
+
+  it("lets the drill fit on every host on which the backup leaves its key", async () => {
+    const recording = await make({ folder: "/mnt" });
+    const [backup, drill] = ["backup", "drill"].map((name) => pod(recording, name).containers[0].resources);
+    expect(drill.requests).toEqual(backup.requests);
+    expect(drill.limits.memory).toBe("700Mi");
   });
 
   it("ships every module that its programs import", async () => {
