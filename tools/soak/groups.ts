@@ -39,7 +39,10 @@ const table = {
     fixture: "registry",
     except: { releases: "dev" },
     needs: { images: ["restic"], tools: ["helm"] },
-    buildsAhead: { programs: [...pulumi, "pebble", "versitygw", "containerd"] },
+    buildsAhead: {
+      programs: [...pulumi, ...previousRelease, "pebble", "versitygw", "containerd"],
+      images: istioImages,
+    },
   },
   analyzers: {
     fixture: "none",

@@ -1,4 +1,6 @@
+import { tmpdir } from "node:os";
 import { compileVariable } from "../../src/local/choose-release.ts";
+import { takeLock } from "../../src/system/lock.ts";
 import { packageRoot as root } from "../../src/system/paths.ts";
 import { git } from "../package/version.ts";
 import { readArguments, type SoakArguments } from "./arguments.ts";
@@ -113,15 +115,27 @@ async function runSelection(selection: Selection, { vitest, restart = false }: S
   return failed === 0 && runs.size === toRun.length ? 0 : 1;
 }
 
+/** Fixtures have fixed names and ports, and a run begins by removing that of a journey. */
+function lockFixtures(): Disposable {
+  try {
+    return takeLock({ root, stateDir: tmpdir() }, "quorum-soak");
+  } catch (cause) {
+    const holder = /\(process .*\)/.exec((cause as Error).message)?.[0];
+    if (holder === undefined) throw cause;
+    throw new Error(`another soak run is in progress ${holder}; wait until it ends, or stop it`, { cause });
+  }
+}
+
 /** `npm run test:soak`. @returns the exit code */
 export async function runSoak(argv: readonly string[]): Promise<number> {
   process.env[compileVariable] ??= "1";
   const options = readArguments(argv);
-  if (options.continue === true) return continueJourney();
-  if (options.remove === true) return removeKeptJourney().then(() => 0);
+  using _lock = options.list === true ? undefined : lockFixtures();
+  if (options.continue === true) return await continueJourney();
+  if (options.remove === true) return await removeKeptJourney().then(() => 0);
   const selection = await select(options);
   if (selection.files.length === 0) console.log(`no change since ${options.since} selects a file`);
-  else if (options.list !== true) return runSelection(selection, options);
+  else if (options.list !== true) return await runSelection(selection, options);
   else console.log(resultLines(await fingerprints(root, selection.files), readResults(root)).join("\n"));
   return 0;
 }
