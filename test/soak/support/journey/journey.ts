@@ -43,7 +43,7 @@ export function journey(name: string, fixture: Fixture, declareSteps: (step: Ste
       await fixture.create();
       writeProgress({ journey: name, passed });
     }
-    await fixture.site.startVisitors();
+    await fixture.site.startVisitors(mode === "continue");
   });
   afterAll(async () => {
     await fixture.site.stopVisitors();

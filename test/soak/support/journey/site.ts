@@ -51,6 +51,8 @@ export class Site {
   #visitors: Promise<unknown> | undefined;
   /** The visits that earlier checks have seen. */
   #checkedVisits = 0;
+  /** When the visitors began, while a failed step is repeated. That step may have left its outage behind. */
+  #repeatedSince: number | undefined;
 
   constructor(shop: Shop, url: string, caFile?: string) {
     this.#shop = shop;
@@ -58,7 +60,8 @@ export class Site {
     this.#caFile = caFile;
   }
 
-  async startVisitors(): Promise<void> {
+  async startVisitors(isRepeated: boolean): Promise<void> {
+    this.#repeatedSince = isRepeated ? Date.now() : undefined;
     const { losses, checkedAt } = this.#expectations();
     // A failed step may have restored a backup without saying so.
     this.#expect({ losses: [...losses, { from: checkedAt, until: Date.now() }] });
@@ -88,7 +91,7 @@ export class Site {
 
   /** Lets requests fail from the start of some work until they have succeeded for five seconds. */
   async withOutage<Result>(of: Outage, work: () => Promise<Result>): Promise<Result> {
-    const from = Date.now();
+    const from = this.#repeatedSince ?? Date.now();
     const result = await work();
     const ended = Date.now();
     const hasRecovered = (): void => {
@@ -120,6 +123,7 @@ export class Site {
     await this.#checkRows(losses);
     expect(await this.#shop.servingRelease(), "the release that status names").toBe(release);
     this.#expect({ checkedAt });
+    this.#repeatedSince = undefined;
   }
 
   async #checkAnswers(release: string): Promise<void> {

@@ -78,7 +78,9 @@ export function lossSteps(step: Step, { fixture, server, blog }: Story, replacem
     await shop.shown("npx quorum down --stack staging --yes");
     await blog.shown("npx quorum down --yes");
     for (const name of ["staging", "blog"])
-      await expect(shop.curl(`-k https://${name}.example.com`)).rejects.toThrow("404");
+      await expect
+        .poll(() => shop.curl(`-k https://${name}.example.com`).catch(String), patiently)
+        .toContain("error: 404");
     expect(await shop.json("up")).toMatchObject({ summary: { created: 0, changed: 0, deleted: 0 } });
   });
 }

@@ -73,8 +73,12 @@ export function neighborSteps(step: Step, { fixture: { shop, site }, blog }: Sto
     const node = await shop.kubectl("describe node");
     const free = Number(/Allocatable:\s+cpu: +(\d+)m/.exec(node)?.[1]) - Number(/cpu +(\d+)m \(/.exec(node)?.[1]);
     const job = { image: "web", user: "1000", args: ["node", "--version"], resources: { cpuMillis: free + 15 } };
+    const running = async () =>
+      (await shop.kubectl("get pods -n shop-staging -o name --field-selector status.phase=Running")).trim().split("\n");
+    const before = await running();
     await shop.withKeys({ "jobs/reindex": job }, () => shop.shown("npx quorum up --build"));
-    expect(await shop.kubectl("get events -A --field-selector reason=Preempted")).toContain("shop-staging");
+    expect(await running()).not.toEqual(expect.arrayContaining(before));
     await expectPage(shop, "staging", "second");
+    await expect.poll(async () => (await ordersAt(shop, "staging")).sort(), patiently).toEqual(stagingOrders);
   });
 }

@@ -115,8 +115,12 @@ export function previewStep(step: Step, { fixture: { shop } }: Story): void {
 
     const image = await shop.kubectl("get deployment web -n apps -o jsonpath={..containers[0].image}");
     expect(await ask(pod(official))).toContain("created");
-    for (const [request, reason] of forbidden(`${pool}-1`, image))
-      expect.soft(await ask(request), request).toContain(reason);
+    const wrong: string[] = [];
+    for (const [request, reason] of forbidden(`${pool}-1`, image)) {
+      const answer = await ask(request);
+      if (!answer.includes(reason)) wrong.push(`${request}: ${answer}`);
+    }
+    expect(wrong).toEqual([]);
     const repository = `tenants/${pool}-1/quorum/web`;
     expect(JSON.parse(await inRegistry("_catalog"))).toEqual({ repositories: [repository] });
     expect(await inRegistry("quorum/web/tags/list")).toContain("DENIED");

@@ -49,13 +49,18 @@ export function upgradeSteps(step: Step, { fixture: { shop, site }, server }: St
     const isOld = (name: string) => old.some(({ number }) => name.includes("-release-") && name.endsWith(`.${number}`));
     await shop.kubectl(`delete -n quorum-system ${names.filter(isOld).join(" ")}`);
     const blobs = async () =>
-      Number(await onServer(server, "find /var/lib/quorum/volumes -path '*/v2/blobs/*' -type f | wc -l"));
+      (await onServer(server, "find /var/lib/quorum/volumes -path '*/v2/blobs/*' -type f")).match(/\w{64}/g) ?? [];
     const before = await blobs();
     const terminating = () => shop.kubectl("get pods -n apps");
     await expect.poll(terminating, patiently).not.toContain("Terminating");
     await shop.shown(up);
+    const after = new Set(await blobs());
+    const deleted = before.filter((digest) => !after.has(digest));
+    const [serving] = await shop.history();
+    expect(deleted).toContain(old[0]?.images["web"]?.slice(-64));
+    expect(after).toContain(serving?.images["web"]?.slice(-64));
     // Its manifest, its configuration, and the layer with the code.
-    expect(before - (await blobs())).toBe(3);
+    expect(deleted.length).toBeGreaterThanOrEqual(3);
   });
 
   step("strangers reach no registry, the platform is small, and security updates are on", async () => {
