@@ -30,6 +30,19 @@ export function excludeFromMesh(apps: ReadonlySet<string>): pulumi.ResourceTrans
 }
 
 /**
+ * Labels the lasting pods of the mesh's members. A label of their namespace alone would replace no running pod, so those would get no
+ * proxy when the mesh is turned on, and keep it afterwards. A Job's template is immutable, and its next pod is new anyway.
+ *
+ * @param apps values of their label app
+ */
+export function includeInMesh(apps: ReadonlySet<string>): pulumi.ResourceTransformation {
+  const label = changePods((app, metadata) =>
+    apps.has(app) ? { ...metadata, labels: { ...metadata.labels, "sidecar.istio.io/inject": "true" } } : undefined,
+  );
+  return (resource) => (resource.type.startsWith("kubernetes:apps/") ? label(resource) : undefined);
+}
+
+/**
  * Makes connections of pods to some ports bypass their proxies.
  *
  * @param ports by label app of the pods

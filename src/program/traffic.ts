@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { MeshPolicies } from "../../components/mesh/mesh-policies.ts";
 import { MeshRoutes } from "../../components/mesh/mesh-routes.ts";
-import { excludeFromMesh, bypassProxy } from "../../components/mesh/outside-mesh.ts";
+import { excludeFromMesh, bypassProxy, includeInMesh } from "../../components/mesh/outside-mesh.ts";
 import { meshObjects } from "../../components/mesh/mesh-objects.ts";
 import type { Workload } from "../../components/workload/workload.ts";
 import { routedVersions } from "../plan/mesh/routes/index.ts";
@@ -19,15 +19,22 @@ export interface Traffic {
   readonly createRoutes: (workloads: ReadonlyMap<string, Workload>) => void;
 }
 
-/** Disables sidecar injection for pods in the services' namespace that are not part of the mesh. */
-export function meshExclusions({ config, connections }: StackContext): pulumi.ResourceTransformation[] {
+/** Marks the pods in the services' namespace as outside or inside the mesh. */
+export function meshMembership({ config, connections }: StackContext): pulumi.ResourceTransformation[] {
   if (!isMeshed(config.mesh)) return [];
   const outside = connections.parties.filter((peer) => peer.place === "apps" && !hasProxy(peer, config));
   // Existing clusters have Jobs whose pods got this label along with those of the services' namespace, and a Job's pod template is
   // immutable.
   const generators = Object.values(config.security.generatedSecrets).some(({ namespace }) => namespace === "apps");
   const names = [...outside.map(({ app }) => app), ...(generators ? [generatorName] : [])];
-  return [excludeFromMesh(new Set(names)), bypassProxy(tracePorts(connections, config))];
+  const bypassed = tracePorts(connections, config);
+  // The annotation of these ports already tells a member's template from one without a mesh. A further label would restart its pods.
+  const unmarked = connections.parties.filter((peer) => hasProxy(peer, config) && !bypassed.has(peer.app));
+  return [
+    excludeFromMesh(new Set(names)),
+    includeInMesh(new Set(unmarked.map(({ app }) => app))),
+    bypassProxy(bypassed),
+  ];
 }
 
 /** Creates the stack's traffic policies, if it has a mesh. */

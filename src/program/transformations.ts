@@ -12,7 +12,7 @@ import { encryptedValues } from "./load-config.ts";
 import { markSecrets } from "./mark-secrets.ts";
 import type { CreatedServices } from "./outputs.ts";
 import type { ObjectPatches } from "./patches.ts";
-import { meshExclusions } from "./traffic.ts";
+import { meshMembership } from "./traffic.ts";
 import { isRollback, keepsJobs } from "../config/rollback-run.ts";
 import { isPulumiEngine } from "./supervisor.ts";
 import { suspendJobs } from "./suspend-jobs.ts";
@@ -47,7 +47,7 @@ export function objectTransformations(
     config.cluster?.platform === "openshift" && assignUsers(),
     Object.keys(config.images.pull).length > 0 && pullWithSecret(),
     detected !== undefined && annotateDetected(detected),
-    ...meshExclusions(context),
+    ...meshMembership(context),
     useBuiltImages(context),
     // After those that read plain strings.
     markSecrets(secrets, (type) => type.startsWith("kubernetes:")),

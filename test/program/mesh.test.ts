@@ -26,6 +26,32 @@ beforeAll(async () => {
 
 const proxied = (template: any) => template.metadata.labels["sidecar.istio.io/inject"];
 
+test.each([true, false])(
+  "turning the mesh on replaces the pods of each member; with a collector: %s",
+  async (enabled) => {
+    const templatesWith = async (mode: string) => {
+      const { resources } = await runProgram({
+        controlPlane: { mode: "existing", context: "own" },
+        images: { registry: "registry.example.com", digests: "allowed" },
+        monitoring: { alertmanager: { unattended: true }, collector: { gateway: { enabled } }, zipkin: { enabled } },
+        ...({ edition: 5 } as object),
+        mesh: { mode },
+        services: {
+          web: { image: "registry.example.com/app:1", port: 8080, calls: ["db"] },
+          db: { image: "postgres:18", env: { POSTGRES_HOST_AUTH_METHOD: "trust" } },
+        },
+      });
+      const workloads = collectObjects(resources, "dev")
+        .map(({ object }) => object)
+        .filter(({ apiVersion, metadata }) => apiVersion === "apps/v1" && metadata.namespace === "apps");
+      return Object.fromEntries(workloads.map(({ metadata, spec }) => [metadata.name, (spec as any).template]));
+    };
+    const [before, after] = [await templatesWith("off"), await templatesWith("existing")];
+    expect(Object.keys(after).sort()).toEqual(["db", "quorum-exporter-db", "web"]);
+    for (const [name, template] of Object.entries(after)) expect(template, name).not.toEqual(before[name]);
+  },
+);
+
 describe("a stack with a mesh", () => {
   test("creates the same resources in a preview", async () => {
     const preview = await runProgram(sections, { preview: true });

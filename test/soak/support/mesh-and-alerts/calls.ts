@@ -55,7 +55,7 @@ export function callSteps(step: Step, sample: Sample): void {
     shop.edit({ "services/left": plainService(["right"]), "services/right": plainService([]) });
     await shop.shown("npx quorum pull");
     await site.withOutage("database", () => sample.up({}));
-    for (const service of ["web", "worker", "db"])
+    for (const service of ["web", "worker", "db", "quorum-exporter-db"])
       expect(await sample.podField(service, ".spec.initContainers[*].name")).toContain("istio-proxy");
     expect(await shop.kubectl("get namespace apps --show-labels")).toContain("enforce=restricted");
     expect(await sample.one("front", pay)).toMatch(/^502 /);
