@@ -44,6 +44,11 @@ export class ServerOwner extends UserRepository {
     return this.shell(["nsenter", ...withRouter("env", ...settings, "bash", "-ec", lines)].map(shellQuote).join(" "));
   }
 
+  /** A new server's key, for `hostKey` of the stack file. */
+  async hostKeyOf({ address }: RentedServer): Promise<string | undefined> {
+    return /ssh-ed25519 \S+/.exec(await this.typed(`ssh-keyscan -t ed25519 ${address}`))?.[0];
+  }
+
   /** The A records that `plan` asks for. */
   async records(): Promise<Record<string, string[]>> {
     const rows = [...(await this.typed(commands.plan)).matchAll(/^ +(\S+\.example\.com) +([\d., ]+)/gm)];

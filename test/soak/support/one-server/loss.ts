@@ -30,7 +30,7 @@ export function lossSteps(step: Step, { fixture, server, blog }: Story, replacem
     await site.withRestore("site", began, async () => {
       await server.remove();
       await replacement.create();
-      const hostKey = /ssh-ed25519 \S+/.exec(await shop.typed(`ssh-keyscan -t ed25519 ${replacement.address}`))?.[0];
+      const hostKey = await shop.hostKeyOf(replacement);
       for (const app of [shop, blog]) {
         app.edit({
           "controlPlane/hosts/server-1/address": replacement.address,

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import { fromSharing, stagingSecrets } from "../../../e2e/support/rented/sharing-guide.ts";
 import type { Step } from "../journey/journey.ts";
-import { expectPage, ordersAt, type Story } from "./story.ts";
+import { expectPage, ordersAt, patiently, type Story } from "./story.ts";
 
 /** The orders of staging. */
 export const stagingOrders = ["1", "2", "3", "4", "5", "6", "7"];

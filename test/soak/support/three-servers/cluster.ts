@@ -53,7 +53,7 @@ export class Cluster {
     const server = this.#all[number - 1] ?? expect.fail(`there is no server ${number}`);
     await server.remove();
     await server.create();
-    const hostKey = /ssh-ed25519 \S+/.exec(await shop.typed(`ssh-keyscan -t ed25519 ${server.address}`))?.[0];
+    const hostKey = await shop.hostKeyOf(server);
     shop.edit({
       [`controlPlane/hosts/${host}/address`]: server.address,
       [`controlPlane/hosts/${host}/hostKey`]: hostKey,
