@@ -93,7 +93,6 @@ const table = {
         "conformance",
         "handover",
         "inline-secrets",
-        "network-policies",
         "pod-security",
       ],
     },

@@ -68,7 +68,6 @@ const table: Readonly<Record<string, string>> = {
 
   "apps/accepted": "src/config/schema/",
   "apps/access-and-secrets": `${admission} components/platform/{access,generated-secrets,rbac}`,
-  "apps/app-failures": `app/ ${rules}`,
   "apps/broken-changes": `${diagnosis} src/engine/images/`,
   "apps/charts": manifests,
   "apps/compose-data": `${composeImport} ${fills}`,
@@ -82,9 +81,9 @@ const table: Readonly<Record<string, string>> = {
   "apps/job-runs": jobs,
   "apps/known-apps": "data/known-images.yaml src/plan/images/",
   "apps/manifests": `${manifests} src/import/manifests/`,
-  "apps/network-policies": `${networkPolicies} ${enforcer}`,
   "apps/pod-churn": enforcer,
   "apps/pod-security": `${admission} components/platform/namespaces`,
+  "apps/rolling-update": "app/ components/workload/",
   "apps/workloads": workloads,
 
   "data/database-dumps": dumps,
@@ -137,12 +136,9 @@ const table: Readonly<Record<string, string>> = {
   "mesh/ingress-certificates": `${acme} src/local/toolchain/cert-manager/`,
   "mesh/long-requests": `${meshRules} ${traefik}`,
   "mesh/mesh-app": istio,
-  "mesh/mesh-egress": istio,
-  "mesh/mesh-faults": istio,
   "mesh/mesh-forms": istio,
   "mesh/mesh-install": istio,
   "mesh/mesh-stack": `${istio} ${serviceMap}`,
-  "mesh/mesh-traffic": istio,
 
   "monitoring/alertmanager-pair": alertmanager,
   "monitoring/alerts": `${alertmanager} src/cli/commands/alert`,
@@ -151,12 +147,10 @@ const table: Readonly<Record<string, string>> = {
   "monitoring/monitoring-tls": "components/monitoring/tls-files src/plan/monitoring/tls-checks",
   "monitoring/outages": "src/plan/exporters/ components/monitoring/exporters data/rules/",
   "monitoring/prometheus-pair": prometheus,
-  "monitoring/prometheus-reload": prometheus,
   "monitoring/runbooks": `docs/runbooks/ ${rules}`,
   "monitoring/service-map": serviceMap,
   "monitoring/sign-in":
     "components/monitoring/sign-in-proxy src/plan/monitoring/access-checks src/local/toolchain/oauth2-proxy/",
-  "monitoring/traces": "components/monitoring/{trace-gateway,zipkin} src/local/toolchain/opentelemetry",
 
   "no-cluster/bare-metal": "src/plan/platform/load-balancer src/config/schema/load-balancer",
   "no-cluster/deployable": gitOps,

@@ -24,8 +24,6 @@ export interface Wanted {
   readonly external?: Map;
   /** The requests that svca can send to svcb. @default `GET /notify` */
   readonly asked?: Map;
-  /** Additional keys of quorum:mesh. */
-  readonly mesh?: Map;
   /** Keys of quorum:monitoring, on top of a setup with only Prometheus. */
   readonly monitoring?: Map;
 }
@@ -33,7 +31,7 @@ export interface Wanted {
 export const half = { "v0.1": { weight: 50 }, "v0.2": { weight: 50 } };
 
 /** The sections of a stack with the payment sample in a mesh: front calls svca, svca calls svcb, svcb calls msgd; stranger has no calls. */
-export function paySections({ versions = half, svcb = {}, external, asked, mesh, monitoring }: Wanted = {}): Map {
+export function paySections({ versions = half, svcb = {}, external, asked, monitoring }: Wanted = {}): Map {
   // Requests come from a second Node.js process in the same container.
   const common = { image: "app", replicas: 1, resources: { cpuMillis: 10, memoryMiB: 96, memoryLimitMiB: 192 } };
   return {
@@ -59,11 +57,7 @@ export function paySections({ versions = half, svcb = {}, external, asked, mesh,
       },
     },
     jobs: {},
-    mesh: {
-      ...smallMesh,
-      ...(external && { external }),
-      ...mesh,
-    },
+    mesh: { ...smallMesh, ...(external && { external }) },
     monitoring: { ...lonePrometheus, ...monitoring },
   };
 }
@@ -165,10 +159,9 @@ export class Msgd {
 
   /**
    * Starts it, and waits until it responds.
-   * @param tracesEndpoint receiver of its spans
    * @throws with its output if it exits instead
    */
-  static async start(tracesEndpoint?: string): Promise<Msgd> {
+  static async start(): Promise<Msgd> {
     const msgd = new Msgd(
       spawn(process.execPath, [join(projectRoot, "app/src/main.ts"), "msgd"], {
         env: {
@@ -176,7 +169,6 @@ export class Msgd {
           HOST: outside,
           PORT: String(msgdPort),
           LOG_LEVEL: "warn",
-          ...(tracesEndpoint !== undefined && { OTEL_EXPORTER_OTLP_ENDPOINT: tracesEndpoint }),
         },
         stdio: ["ignore", "ignore", "pipe"],
       }),

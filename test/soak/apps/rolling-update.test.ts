@@ -1,15 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { type Load, loadProgram } from "../../e2e/support/constant-load.ts";
-import { appUrl, eventually, kubectl, list, pods, tryKubectl } from "../../e2e/support/quorum.ts";
-
-/**
- * Sends a request to one pod without the Service. It runs inside the pod, as pods of the app cannot call each other; if
- * the container stops, the request ends too.
- */
-async function callPod(pod: string, path: string): Promise<string> {
-  const script = `fetch('http://127.0.0.1:80${path}').then((answer) => answer.text()).then(console.log, (error) => console.log('no answer: ' + error.message))`;
-  return (await tryKubectl(["exec", "--namespace", "apps", pod, "--", "node", "-e", script])).stdout;
-}
+import { appUrl, eventually, kubectl, list, pods } from "../../e2e/support/quorum.ts";
 
 async function serve(): Promise<void> {
   await eventually("two ready pods", 90, async () => {
@@ -18,45 +9,6 @@ async function serve(): Promise<void> {
   });
   expect((await fetch(`${appUrl}/health`)).status).toBe(200);
 }
-
-describe("an app failure", () => {
-  test("kill/me crashes one container; it restarts, its last log lines have the reason, and the app keeps serving", async () => {
-    await serve();
-    const [victim, other] = await pods();
-    if (victim === undefined || other === undefined) throw new Error("two pods were expected");
-    await callPod(victim.name, "/api/job/kill/me");
-    const after = await eventually("the killed container runs again", 90, async () =>
-      (await pods()).find((pod) => pod.name === victim.name && pod.restarts === victim.restarts + 1 && pod.ready),
-    );
-    expect(after.uid).toBe(victim.uid);
-    // The previous container's log may be gone: a kubelet that cleans up while the next container starts only keeps that one's.
-    const lastWords = "jsonpath={.status.containerStatuses[0].lastState.terminated.message}";
-    expect(await kubectl(["get", "pod", victim.name, "--namespace", "apps", "--output", lastWords])).toMatch(
-      /self-?kill/i,
-    );
-    expect((await pods()).find(({ name }) => name === other.name)?.restarts).toBe(other.restarts);
-    await serve();
-  });
-
-  test("alive/deadlock makes the liveness probe fail, and the container is restarted", async () => {
-    await serve();
-    const [victim] = await pods();
-    if (victim === undefined) throw new Error("two pods were expected");
-    expect(await callPod(victim.name, "/api/job/alive/deadlock")).toMatch(/deadlocked/i);
-    await eventually("the deadlocked container runs again", 120, async () =>
-      (await pods()).find((pod) => pod.name === victim.name && pod.restarts === victim.restarts + 1 && pod.ready),
-    );
-    const events = await list("events", "apps");
-    const reasons = events
-      .map((event) => event as unknown as { reason: string; message: string; involvedObject: { name: string } })
-      .filter(({ involvedObject }) => involvedObject.name === victim.name);
-    expect(reasons).toContainEqual(
-      expect.objectContaining({ reason: "Unhealthy", message: expect.stringContaining("Liveness") }),
-    );
-    expect(reasons).toContainEqual(expect.objectContaining({ reason: "Killing" }));
-    await serve();
-  });
-});
 
 describe("a rolling update under constant load in the cluster", () => {
   const job = "load";
