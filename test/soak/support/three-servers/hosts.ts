@@ -26,6 +26,7 @@ export function growthStep(step: Step, cluster: Cluster): void {
   const { fixture } = cluster;
   const { shop } = fixture;
   step("one server grows to three, each of which serves, and up makes etcd's first archive once", async () => {
+    expect(shop.read("Pulumi.prod.yaml"), "the size that init has read").toContain("memoryMiB: 3820");
     await cluster.prepareWrites();
     shop.addKeys("server-2");
     const missing = ([2, 3] as const).filter((number) => !cluster.hasRented(`server-${number}`, number));
