@@ -134,7 +134,7 @@ function runsOf(cronJob: KubeObject, now: Date) {
 /** Prints the snapshots of each claim, as restic describes them. @throws with the log of a Job that has none */
 export async function printSnapshots(run: BackupRun): Promise<number> {
   const volumes = run.backups.map(async (each) => {
-    const { succeeded, lines } = await runTask(run, each, { mode: "list_json" });
+    const { succeeded, lines } = await runTask(run, each, { mode: "list_json", from: run.options.from });
     const document = succeeded ? lines.findLast((line) => line.startsWith("[")) : undefined;
     if (document === undefined)
       throw new Error(
@@ -146,9 +146,14 @@ export async function printSnapshots(run: BackupRun): Promise<number> {
   return 0;
 }
 
-type Task = Pick<VolumeJobRequest, "mode" | "replace" | "isFirst" | "snapshot" | "release">;
+interface Task extends Pick<VolumeJobRequest, "mode" | "replace" | "isFirst" | "snapshot" | "release"> {
+  /** Whose backups the Job reads, as `sourcesOf` takes it. @default the claim's own */
+  readonly from?: string | undefined;
+}
 
-interface TaskRun extends Pick<BackupRun, "config" | "kubectl" | "options"> {
+interface TaskRun extends Pick<BackupRun, "config" | "kubectl"> {
+  /** Those of any command that deploys. Its `--from` may name something else, such as an archive of etcd. */
+  readonly options: StackArguments;
   /** Gets the progress. @default standard error */
   readonly log?: Log | undefined;
   /** Gets the Job of a backup once that exists. */
@@ -165,10 +170,10 @@ export function waitOptionsOf({ options, log = printToStderr }: TaskRun, name: s
  * Runs a Job for a claim, and waits for its end. It follows an active Job with the same request instead. Another backup, such as a
  * scheduled one, lacks the writes since its start, so the new one waits for it.
  */
-export async function runTask(run: TaskRun, each: VolumeBackupPlan, task: Task): Promise<VolumeJobEnd> {
+export async function runTask(run: TaskRun, each: VolumeBackupPlan, { from, ...task }: Task): Promise<VolumeJobEnd> {
   const { kubectl, config, options } = run;
   const waiting = waitOptionsOf(run, nameOf(each));
-  const sources = options.from === undefined ? undefined : sourcesOf(options.from, each, options.stack);
+  const sources = from === undefined ? undefined : sourcesOf(from, each, options.stack);
   const jobOf = (template: KubeObject, request: Omit<VolumeJobRequest, "name">): KubeObject =>
     volumeJob(template, { ...request, sources, name: uniqueName(template.metadata.name) });
   const cronJob = await cronJobOf(run, each);
@@ -202,7 +207,8 @@ export async function runTask(run: TaskRun, each: VolumeBackupPlan, task: Task):
 }
 
 /** Runs one Job for each claim, and prints their logs. Drills run one after another, and all other Jobs in parallel. */
-export async function runAll(run: BackupRun, task: Task): Promise<number> {
+export async function runAll(run: BackupRun, request: Omit<Task, "from">): Promise<number> {
+  const task = { ...request, from: run.options.from };
   let code = 0;
   for (const batch of task.mode === "drill" ? run.backups.map((each) => [each]) : [run.backups]) {
     const ends = await Promise.all(batch.map(async (each) => ({ each, end: await runTask(run, each, task) })));

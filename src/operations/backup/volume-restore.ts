@@ -216,7 +216,7 @@ async function verifySnapshots(
     const claim = await getOne(run.kubectl, "pvc", run.namespace, each.claim);
     if (claim === undefined || !knowsVariable(await cronJobOf(run, each), "VERIFIED")) continue;
     printLine(`${nameOf(each)}: reading the snapshot before the service is stopped`);
-    const end = await runTask({ ...run, options: { ...run.options, from } }, each, { mode: "verify", snapshot });
+    const end = await runTask(run, each, { mode: "verify", snapshot, from });
     if (end.report !== undefined) verified.set(each.claim, end.report.snapshot);
     if (end.succeeded) continue;
     printLine(`${nameOf(each)}: not restored`);

@@ -218,3 +218,15 @@ it("the first backup warns of a key that can destroy the backups, and later depl
   await up();
   expect(methods).toEqual([]);
 });
+
+it.each(["../etcd.tar.age", "survivor"])(
+  "the first backup after recover --from %s has no other source",
+  async (from) => {
+    const end = runFirstBackups({ options: { ...options, from } as Run["options"], log } as Run);
+    await pass(10, end);
+    expect(jobsOf("backup")).toHaveLength(1);
+    expect(JSON.stringify(jobsOf("backup"))).not.toContain("survivor");
+    cluster.end(await startPod(["no store"]), "Failed");
+    await expect(end).rejects.toThrow("db/data:\n  no store");
+  },
+);
