@@ -268,24 +268,29 @@ describe("upgrade", () => {
   });
 
   it.each([
-    ["its API server restarts for a moment", "[ $round -lt 5 ] || [ $round -gt 9 ]", [1, 2, 3], 29],
-    ["its API server never returns", "[ $round -lt 5 ]", [1, 2, 3], undefined],
-    ["a member is down", "true", [1, 2], undefined],
-  ])("after a kubelet's restart, leaves its host only when that stays healthy: %s", (_, ready, answering, rounds) => {
-    const { script = "" } = operation.steps.find(({ what }) => what.startsWith("restarts its kubelet")) ?? {};
-    const host = new BareHost();
-    host.write("rounds", "0");
-    host.write("etc/kubernetes/quorum/lock", "");
-    host.program("kubelet", "echo Kubernetes v1.37.2");
-    host.program("systemctl", "");
-    host.program("etcdctl", etcdctl({ voters: [1, 2, 3], answering }));
-    host.program("kubectl", `round=$(($(<${host.root}/rounds) + 1)); echo $round >${host.root}/rounds; ${ready}`);
-    const { stderr } = host.run(script.replace(/wait_for \d+ steady/, "wait_for 40 steady"));
-    expect(host.has("etc/kubernetes/quorum/upgraded.kubelet")).toBe(rounds !== undefined);
-    if (rounds === undefined) expect(stderr).toMatch(/^the control plane of h0 does not stay healthy/);
-    else expect(Number(host.read("rounds"))).toBe(rounds);
-    host.remove();
-  });
+    ["its API server restarts for a moment", "[ $round -lt 5 ] || [ $round -gt 9 ]", [1, 2, 3], 29, 1],
+    ["the same, while each check takes six seconds", "[ $round -lt 5 ] || [ $round -gt 9 ]", [1, 2, 3], 15, 6],
+    ["its API server never returns", "[ $round -lt 5 ]", [1, 2, 3], undefined, 1],
+    ["a member is down", "true", [1, 2], undefined, 1],
+  ])(
+    "after a kubelet's restart, leaves its host only when that stays healthy: %s",
+    (_, ready, answering, rounds, pace) => {
+      const { script = "" } = operation.steps.find(({ what }) => what.startsWith("restarts its kubelet")) ?? {};
+      const host = new BareHost();
+      host.write("rounds", "0");
+      host.write("etc/kubernetes/quorum/lock", "");
+      host.program("kubelet", "echo Kubernetes v1.37.2");
+      host.program("systemctl", "");
+      host.program("date", `echo $(($(<${host.root}/rounds) * ${pace}))`);
+      host.program("etcdctl", etcdctl({ voters: [1, 2, 3], answering }));
+      host.program("kubectl", `round=$(($(<${host.root}/rounds) + 1)); echo $round >${host.root}/rounds; ${ready}`);
+      const { stderr } = host.run(script.replace(/wait_for \d+ steady/, "wait_for 40 steady"));
+      expect(host.has("etc/kubernetes/quorum/upgraded.kubelet")).toBe(rounds !== undefined);
+      if (rounds === undefined) expect(stderr).toMatch(/^the control plane of h0 does not stay healthy/);
+      else expect(Number(host.read("rounds"))).toBe(rounds);
+      host.remove();
+    },
+  );
 
   it("drains only if pods can move to another host", () => {
     const drains = (of: typeof input) =>
