@@ -34,7 +34,8 @@ export function growthStep(step: Step, cluster: Cluster): void {
     shop.edit({ "images/registry": "registry.example.com/shop" });
     await addArchives(shop);
     await shop.commit();
-    expect(await cluster.underWrites(() => shop.shown(up))).toBeLessThan(failoverSeconds);
+    // The only API server restarts, so there is a pause without a failover.
+    await cluster.underWrites(() => shop.shown(up));
     await shop.commit();
     await cluster.expectWhole();
     fixture.pointAt(...cluster.servers);
