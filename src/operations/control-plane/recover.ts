@@ -63,9 +63,8 @@ export async function recover(context: RecoverContext): Promise<void> {
 
 /** A host that is declared lost counts as having no cluster data, regardless of which machine has its address. */
 function asDead(found: HostFindings, first: string): HostFindings {
-  // A new machine on which an earlier run has restored etcd is no longer without data.
-  if (found.unreachable !== undefined || (found.host === first && found.joining && found.etcd === "answers"))
-    return found;
+  // A healthy etcd is never overwritten. An earlier run may have restored it, and it has the writes since then.
+  if (found.unreachable !== undefined || (found.host === first && found.etcd === "answers")) return found;
   const unreachable = unreachableHost(found.host, "its machine is new (--dead)");
   return found.host === first
     ? { ...found, etcd: "off", data: found.recovery === undefined ? "none" : found.data }
@@ -154,8 +153,9 @@ async function joinOtherHosts(context: RecoverContext): Promise<void> {
   const command = ["recover", ...(dead.length === 0 ? [] : ["--dead", dead.join()])];
   await deployRunningApp(context, {
     beforeApply: (run) => restoreLostVolumes(context, run, { hosts: dead, command }),
-    afterApply: async () => void (await runOperation(joinedOperation(plan), settings)),
   });
+  // Until now, the same command continues with the deployment, as its errors advise.
+  await runOperation(joinedOperation(plan), settings);
 }
 
 async function sourceOf(

@@ -183,17 +183,21 @@ export function recoveryStep(step: Step, cluster: Cluster): void {
   step("all servers are lost, and an archive brings back the cluster with its CAs, Secrets and data", async () => {
     if (!existsSync(join(shop.directory, savedFile))) shop.write({ [savedFile]: JSON.stringify(await save()) });
     const { before, app, began, archive } = JSON.parse(shop.read(savedFile)) as Awaited<ReturnType<typeof save>>;
+    const recover = `${operate} recover --dead ${hosts.join()} --from ${archive} --yes`;
     await site.withRestore("site", began, async () => {
       for (const server of cluster.servers) await server.remove();
       await Promise.all(hosts.map((host, index) => cluster.rent(host, index + 5)));
       await shop.commit();
       fixture.pointAt(...cluster.servers);
-      const recover = `${operate} recover --dead ${hosts.join()} --from ${archive} --yes`;
       await shop.exits(1, `${recover} --key ../other.key`);
       await shop.shown(`${recover} --key ${keyFile}`);
       await shop.commit();
       await cluster.expectWhole();
     });
+    // The same command must not restore the archive over the healthy cluster.
+    await shop.kubectl("create configmap recovered -n ledger");
+    await shop.exits(1, `${recover} --key ${keyFile}`);
+    await shop.kubectl("get configmap recovered -n ledger");
     await cluster.expectWrites();
     expect([await authority(), await appOf(cluster)]).toEqual([before, app]);
     expect(await shop.kubectl("get secret opened -n ledger -o 'jsonpath={.data.word}'")).toBe(btoa("kept"));
