@@ -184,8 +184,10 @@ export async function creationCause(
   return { id: "quota", state: "over quota", text };
 }
 
-/** A Deployment's pods are created by its ReplicaSets. */
+/** A Deployment's pods are created by its newest ReplicaSet. An older one that is scaled up may be denied without harm to the rollout. */
 function isAbout({ involvedObject: { kind, name } }: LiveEvent, workload: KubeObject): boolean {
   if (workload.kind !== "Deployment") return kind === workload.kind && name === workload.metadata.name;
-  return kind === "ReplicaSet" && name.replace(/-[^-]+$/, "") === workload.metadata.name;
+  const progress = statusOf(workload).conditions?.find(({ type }) => type === "Progressing");
+  const [, newest = name] = /replica ?set "([^"]+)"/i.exec(progress?.message ?? "") ?? [];
+  return kind === "ReplicaSet" && name === newest && name.replace(/-[^-]+$/, "") === workload.metadata.name;
 }

@@ -177,6 +177,18 @@ describe("waiting for objects", () => {
       );
     });
 
+    test.each([
+      ['Created new replica set "web-7bc5"', /still waiting/],
+      ['ReplicaSet "web-7bc5" is progressing.', /still waiting/],
+      ['ReplicaSet "web-5d4f" is progressing.', /not trusted/],
+    ])("fail a Deployment only if they are those of its newest ReplicaSet: %s", async (message, result) => {
+      const conditions = [{ type: "Progressing", status: "True", message }];
+      const rolling = { ...web(0), status: { ...(web(0)["status"] as object), conditions } };
+      const events = [event("ReplicaSet", "web-5d4f", 0, denial)];
+      const run = wait(() => ({ objects: [rolling], events }), [rolling]);
+      expect(await after(12_000, run)).toMatch(result);
+    });
+
     test("are awaited if a quota might free up, or the denial is from an earlier run", async () => {
       const full = wait(
         () => ({ objects: [web(0)], events: [event("ReplicaSet", "web-5d4f", 0, exceeded)] }),
