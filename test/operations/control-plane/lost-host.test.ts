@@ -63,7 +63,14 @@ let deployed: readonly StoredObject[] | undefined;
 
 /** A stack whose first host, which has the volumes of db and cache, is off. Each command runs in a new clone. */
 async function withoutFirstHost() {
-  const world = { isOff: false, isRemoved: false, hasDirectories: false, hasBackup: true };
+  const world = {
+    isOff: false,
+    isRemoved: false,
+    hasDirectories: false,
+    hasBackup: true,
+    hasStore: true,
+    hasJoined: false,
+  };
   /** What has happened to the hosts and the data, in its order. */
   const events: string[] = [];
   const { cluster } = await fakeKubectl();
@@ -95,6 +102,8 @@ async function withoutFirstHost() {
         },
       });
     }
+    if (verb === "patch" && kind === "job" && !world.hasStore)
+      change(kind, name, { status: { conditions: [{ type: "Failed", status: "True" }] } });
     return response;
   };
   const scripts = await fakeSsh((address, script) => {
@@ -107,7 +116,8 @@ async function withoutFirstHost() {
       return say("cluster shop", "authorities yes", "etcd answers", "host b");
     if (address === hosts.b.address && script.includes("say leaving") && world.isRemoved) return say(...report);
     if (address === recoveredAddress && script.includes("say clock"))
-      return say("cluster shop", "etcd answers", "joining yes", "host a");
+      return say("cluster shop", "etcd answers", ...(world.hasJoined ? [] : ["joining yes"]), "host a");
+    if (/rm -f \S+\/recoveries\/joining/.test(script)) world.hasJoined = true;
     return undefined;
   });
   fakeProgram("ssh-keygen", "");
@@ -250,9 +260,22 @@ test("resize --dead restores onto the other hosts, also if an earlier run has re
   ]);
 });
 
-test("recover --dead continues with the volumes, once etcd is restored on the new first host", async () => {
+const recover = "control-plane recover --dead a,b,c --yes";
+const recovered = { controlPlane: { hosts: { ...hosts, a: { address: recoveredAddress } } } };
+
+test("recover --dead continues with the volumes once etcd is restored, and never restores over the healthy cluster", async () => {
   const { run, events } = await withoutFirstHost();
-  const recovered = { controlPlane: { hosts: { ...hosts, a: { address: recoveredAddress } } } };
-  await run("control-plane recover --dead a,b,c --yes", 0, recovered);
+  await run(recover, 0, recovered);
   expect(events.slice(-3)).toEqual(["db has 0 pods", "restore", "db has 1 pods"]);
+  expect((await run(`${recover} --from etcd.db`, 1, recovered)).text).toContain("there is nothing to recover");
+  expect(events).toEqual([]);
+});
+
+test("recover can be repeated, as it advises, if a first backup fails after the hosts have joined", async () => {
+  const { run, events, world } = await withoutFirstHost();
+  [world.hasStore, world.hasDirectories] = [false, true];
+  expect((await run(recover, 1, recovered)).text).toMatch(/backups do not work[^]*run this command again/);
+  world.hasStore = true;
+  expect((await run(recover, 0, recovered)).text).toContain("this one restores nothing");
+  expect([events.includes("restore"), world.hasJoined]).toEqual([false, true]);
 });
