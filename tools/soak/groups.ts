@@ -118,9 +118,8 @@ const table = {
   },
   "one-host": {
     fixture: "registry",
-    except: { "air-gap": "dev", "etcd-jobs": "dev" },
+    except: { "air-gap": "dev" },
     needs: {},
-    buildsAhead: { programs: ["versitygw"] },
   },
   "several-hosts": {
     fixture: "registry",
