@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { buffer } from "node:stream/consumers";
-import { attempt, parseJson } from "../plan/util/index.ts";
+import { attempt, listOf, mapOf, parseJson } from "../plan/util/index.ts";
 import type { Chunks } from "../system/http.ts";
 import { type RegistryRequest, RegistryClient, type RequestLimits } from "./client.ts";
 import { type RegistryCredentials, dockerCredentials } from "./credentials.ts";
@@ -142,9 +142,13 @@ export class Repository {
   }
 
   /** Uploads a streamed blob unless it exists; the registry rejects content that does not match the digest. */
-  async putStream({ digest, size }: Descriptor, open: () => Promise<Chunks>): Promise<void> {
-    const head = await this.#request("HEAD", `/blobs/${digest}`, {}, [401, 403, 404]);
-    if (head.ok) return;
+  async putStream(blob: Descriptor, open: () => Promise<Chunks>): Promise<void> {
+    const head = await this.#request("HEAD", `/blobs/${blob.digest}`, {}, [401, 403, 404]);
+    if (!head.ok) await this.upload(blob, open);
+  }
+
+  /** Like `putStream`, for a blob that is known to be missing. */
+  async upload({ digest, size }: Descriptor, open: () => Promise<Chunks>): Promise<void> {
     const started = await this.#request("POST", "/blobs/uploads/", {}, [404]);
     if (started.status === 404) {
       const missing = { what: `has no repository ${this.path}`, fix: createRepositoryFix(this.#registry, this.path) };
@@ -156,14 +160,16 @@ export class Repository {
     await this.#request("PUT", location, { headers, body: open });
   }
 
-  /** Takes a blob from the first of these repositories of the same registry that has it, so that it needs no upload. */
-  async mount({ digest }: Descriptor, paths: readonly string[]): Promise<void> {
-    for (const path of new Set([this.path, ...paths])) {
-      const blob = new URL(`/v2/${path}/blobs/${digest}`, registryUrl(this.#registry));
-      if (!(await this.#request("HEAD", blob, {}, [404])).ok) continue;
-      if (path !== this.path) await this.#request("POST", `/blobs/uploads/?mount=${digest}&from=${path}`, {});
-      return;
-    }
+  /** Reads one byte, as Node closes its connection after a HEAD, and a new one through a forwarded port costs two round trips. */
+  async hasBlob({ digest }: Descriptor): Promise<boolean> {
+    const response = await this.#request("GET", `/blobs/${digest}`, { headers: { Range: "bytes=0-0" } }, [404]);
+    await response.arrayBuffer();
+    return response.ok;
+  }
+
+  /** Takes a blob from another repository of the same registry, so that it needs no upload. @returns false if that one lacks it */
+  async mount({ digest }: Descriptor, from: string): Promise<boolean> {
+    return (await this.#request("POST", `/blobs/uploads/?mount=${digest}&from=${from}`, {})).status === 201;
   }
 
   tags(): Promise<string[]> {
@@ -181,6 +187,23 @@ export class Repository {
     const descriptor = describeBlob(manifest.mediaType, bytes);
     await this.putFound({ descriptor, bytes }, tag ?? descriptor.digest);
     return descriptor;
+  }
+
+  /**
+   * Pushes a manifest under a tag if the repository has all its blobs. Only distribution is known to name those that it lacks.
+   *
+   * @returns the digests of the missing blobs
+   */
+  async putIfComplete(manifest: Manifest, tag: string): Promise<string[]> {
+    const bytes = Buffer.from(JSON.stringify(manifest));
+    const found = { descriptor: describeBlob(manifest.mediaType, bytes), bytes };
+    const response = await this.#putManifest(found, tag, [400]);
+    if (response.ok) return [];
+    const errors = await errorsOf(response);
+    const missing = errors.flatMap(({ code, detail }) => (code === "MANIFEST_BLOB_UNKNOWN" ? String(detail) : []));
+    if (missing.length > 0) return missing;
+    const what = `answered 400 for ${this.#name(tag)}`;
+    throw new RegistryError({ registry: this.#registry, status: 400, what, fix: explanationOf(errors) });
   }
 
   /** Pushes a copied manifest byte for byte, preserving its digest. */
@@ -226,7 +249,7 @@ export class Repository {
         { headers: { Accept: indexType } },
         [400, 404, 405, 406, 501],
       );
-      const manifests = response.ok ? listOf(await response.text()) : undefined;
+      const manifests = response.ok ? manifestsOf(await response.text()) : undefined;
       if (manifests === undefined) return undefined;
       found.push(...manifests);
       location = nextPage(response);
@@ -255,7 +278,11 @@ export class Repository {
     const signIn = `sign in with docker login ${this.#registry}, or set quorum:images.builds.<name>.credentials, as a user who can`;
     const { status } = response;
     const limited = `rate limit exceeded; wait, or ${signIn} send more requests`;
-    const fix = [401, 403].includes(status) ? signIn : status === 429 ? limited : await explanationOf(response);
+    const fix = [401, 403].includes(status)
+      ? signIn
+      : status === 429
+        ? limited
+        : explanationOf(await errorsOf(response));
     throw new RegistryError({ registry: this.#registry, status, what: `answered ${status} for ${what}`, fix });
   }
 }
@@ -280,12 +307,17 @@ function nextPage(response: Response): URL | undefined {
   return next === undefined ? undefined : new URL(next, response.url);
 }
 
-/** The registry's own words: hosted ones, such as ECR and Artifact Registry, have no log that their users can read. */
-async function explanationOf(response: Response): Promise<string> {
+/** An entry of `errors` in a response of the distribution API. */
+type RegistryFault = Readonly<Partial<Record<"code" | "message" | "detail", unknown>>>;
+
+async function errorsOf(response: Response): Promise<RegistryFault[]> {
   const text = await response.text().catch(() => "");
-  const message = attempt(
-    () => (parseJson(text, "the answer") as { errors: { message?: unknown }[] }).errors[0]?.message,
-  );
+  return listOf(mapOf(attempt(() => parseJson(text, "the answer")))["errors"]).map(mapOf);
+}
+
+/** The registry's own words: hosted ones, such as ECR and Artifact Registry, have no log that their users can read. */
+function explanationOf([first]: readonly RegistryFault[]): string {
+  const message = first?.message;
   return typeof message === "string" ? `it says ${JSON.stringify(message.slice(0, 300))}` : "check the registry's log";
 }
 
@@ -300,7 +332,7 @@ function readManifest(bytes: Buffer, registry: string, otherwise: string): Manif
 }
 
 /** The manifests of an index; undefined if the string is not an index. */
-function listOf(text: string): readonly Descriptor[] | undefined {
+function manifestsOf(text: string): readonly Descriptor[] | undefined {
   return attempt(() => (parseJson(text, "the answer") as Manifest).manifests);
 }
 

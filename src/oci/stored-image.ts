@@ -28,7 +28,7 @@ const layerType = "application/vnd.oci.image.layer.v1.tar";
 export const blobFile = (directory: string, { digest }: Descriptor): string =>
   join(directory, digest.replace(":", "-"));
 
-export const blobsOf = ({ manifest }: ImageRecord): Descriptor[] => [...manifest.layers, manifest.config];
+const blobsOf = ({ manifest }: ImageRecord): Descriptor[] => [...manifest.layers, manifest.config];
 
 /** @returns undefined if the directory has no complete image */
 export function readStoredImage(directory: string): StoredImage | undefined {

@@ -1,10 +1,11 @@
-import { createReadStream } from "node:fs";
 import { basename, join } from "node:path";
-import { listRepositories, Repository } from "../../oci/repository.ts";
-import { blobFile, blobsOf, type StoredImage } from "../../oci/stored-image.ts";
+import { parallelRequests, pushImage } from "../../oci/push-image.ts";
+import { type Descriptor, listRepositories, Repository } from "../../oci/repository.ts";
+import type { StoredImage } from "../../oci/stored-image.ts";
 import { clusterRegistry, ownRepository } from "../../plan/images/index.ts";
 import { registryConfigFile } from "../../plan/platform/index.ts";
 import { count } from "../../plan/util/index.ts";
+import { mapLimited } from "../../system/concurrency.ts";
 import { Interrupted } from "../../system/errors.ts";
 import type { Workspace } from "../../system/files.ts";
 import { printToStderr } from "../../system/output.ts";
@@ -90,21 +91,15 @@ export class RegistryConnection implements Disposable {
     const build = basename(directory);
     const task = { name: `push of ${build}` };
     const repository = this.repository(path);
-    const sent = { layers: 0, bytes: 0 };
+    const report = (left: number): void =>
+      reportTask({ ...task, state: "running", text: `${count(left, "layer")} to send` });
+    let sent: Descriptor[];
     try {
-      await this.#awaitCollection();
-      const all = await listRepositories(this.#host);
-      for (const [index, blob] of blobsOf(image).entries()) {
-        reportTask({ ...task, state: "running", text: `${index} of ${count(manifest.layers.length, "layer")}` });
-        await repository.mount(blob, all);
-        await repository.putStream(blob, () => {
-          if (blob !== manifest.config) sent.layers++;
-          sent.bytes += blob.size;
-          return Promise.resolve(createReadStream(blobFile(directory, blob)));
-        });
-      }
+      const [paths] = await Promise.all([listRepositories(this.#host), this.#awaitCollection()]);
+      const others = paths.filter((other) => other !== path).map((other) => this.repository(other));
+      sent = await pushImage(image, digest.replace("sha256:", digestTag), { repository, others, report });
       // The content tag comes last, as it tells the next run that nothing is left to do.
-      for (const name of [digest.replace("sha256:", digestTag), tag]) await repository.putManifest(manifest, name);
+      await repository.putManifest(manifest, tag);
     } catch (error) {
       reportTask({ ...task, state: "failed", text: "not pushed" });
       if (error instanceof Interrupted) throw error;
@@ -114,8 +109,8 @@ export class RegistryConnection implements Disposable {
       );
     }
     reportTask({ ...task, state: "done", text: "pushed" });
-    const size = `${(sent.bytes / 2 ** 20).toFixed(1)} MiB`;
-    log(`image ${build}: sent ${sent.layers} of ${count(manifest.layers.length, "layer")} to the cluster, ${size}`);
+    const size = `${(sent.reduce((sum, layer) => sum + layer.size, 0) / 2 ** 20).toFixed(1)} MiB`;
+    log(`image ${build}: sent ${sent.length} of ${count(manifest.layers.length, "layer")} to the cluster, ${size}`);
     await this.#replaceWaitingPods(digest);
   }
 
@@ -126,7 +121,7 @@ export class RegistryConnection implements Disposable {
     const found = source === undefined ? undefined : await this.repository(source).manifest(digest);
     if (source === undefined || found === undefined) return false;
     const { layers = [], config = [] } = found.manifest;
-    for (const blob of layers.concat(config)) await this.repository(path).mount(blob, [source]);
+    await mapLimited(layers.concat(config), parallelRequests, (blob) => this.repository(path).mount(blob, source));
     await this.repository(path).putFound(found, digest.replace("sha256:", digestTag));
     return true;
   }
@@ -154,11 +149,12 @@ export class RegistryConnection implements Disposable {
 
   /** All images, also those of other stacks, and of builds that the stack no longer has. */
   async list(): Promise<ListedImage[]> {
-    const images: ListedImage[] = [];
-    for (const path of await listRepositories(this.#host))
-      for (const tag of await this.repository(path).tags())
-        if (tag.startsWith(digestTag)) images.push({ path, digest: tag.replace(digestTag, "sha256:") });
-    return images;
+    const lists = await mapLimited(await listRepositories(this.#host), parallelRequests, async (path) =>
+      (await this.repository(path).tags())
+        .filter((tag) => tag.startsWith(digestTag))
+        .map((tag) => ({ path, digest: tag.replace(digestTag, "sha256:") })),
+    );
+    return lists.flat();
   }
 
   /** Deletes images, but leaves their layers to the next garbage collection. */

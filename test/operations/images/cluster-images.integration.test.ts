@@ -1,14 +1,11 @@
-import { spawn } from "node:child_process";
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { imageVariable } from "../../../components/image/context-hash.ts";
-import { registryProgram } from "../../../src/local/registry-program.ts";
 import { Repository } from "../../../src/oci/repository.ts";
-import { clusterRegistryConfig, registryPaths } from "../../../src/plan/platform/index.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { freePort } from "../../support/free-port.ts";
+import { startDistribution } from "../../support/real-distribution.ts";
 import { type CommandRun, installedCopy } from "../../support/installed-copy.ts";
 import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
@@ -41,15 +38,8 @@ esac`;
 
 /** A new server, whose cluster forwards to a real distribution with the shipped configuration. */
 async function newServer() {
-  const [directory, port, program] = [temporaryDirectory(), await freePort(), await registryProgram(console.log)];
-  const [data, config, events] = [join(directory, "data"), join(directory, "config.yml"), join(directory, "events")];
-  writeFileSync(
-    config,
-    clusterRegistryConfig().replace(registryPaths.data, data).replace(":5000", `127.0.0.1:${port}`),
-  );
-  const child = spawn(program, ["serve", config], { stdio: "ignore", env: { OTEL_TRACES_EXPORTER: "none" } });
-  onTestFinished(() => void child.kill());
-  await vi.waitFor(() => fetch(`http://127.0.0.1:${port}/v2/`), { timeout: 60_000 });
+  const [directory, { port, program, data, config }] = [temporaryDirectory(), await startDistribution()];
+  const events = join(directory, "events");
   // Commands prefer the kubectl of the cache to that on the PATH.
   vi.stubEnv("XDG_CACHE_HOME", directory);
   onTestFinished(() => void vi.unstubAllEnvs());
