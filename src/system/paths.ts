@@ -16,8 +16,11 @@ export const workspace: Workspace = { root: projectRoot, stateDir };
 /** Build cache shared by all projects: binaries, root file systems, the registry's images. Keyed by content. */
 export const cacheDir = join(process.env["XDG_CACHE_HOME"] ?? join(homedir(), ".cache"), "quorum");
 
-/** Directory for sockets: a Unix socket's path is limited to 107 bytes, and a project's path may be longer. */
-export const socketDir = join(tmpdir(), `quorum-${createHash("sha256").update(projectRoot).digest("hex").slice(0, 8)}`);
+/** A project's directory for sockets: a Unix socket's path is limited to 107 bytes, and a project's path may be longer. */
+export const socketDirOf = (root: string): string =>
+  join(tmpdir(), `quorum-${createHash("sha256").update(root).digest("hex").slice(0, 8)}`);
+
+export const socketDir = socketDirOf(projectRoot);
 
 export function ensureDir(path: string, mode = 0o755): string {
   mkdirSync(path, { recursive: true, mode });

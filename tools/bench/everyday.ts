@@ -1,4 +1,5 @@
-import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import type { AddressInfo } from "node:net";
 import { dirname, join } from "node:path";
 import { parseDocument } from "yaml";
 import { ownerLabel } from "../../components/platform/stack-labels.ts";
@@ -7,19 +8,25 @@ import { inventoryIdentity, readInventory } from "../../src/engine/inventory/inv
 import { Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { localCluster } from "../../src/import/stack/local-cluster.ts";
-import { toolPath } from "../../src/local/tools.ts";
+import { registryPort } from "../../src/local/local-registry.ts";
+import { dockerHost, toolPath } from "../../src/local/tools.ts";
 import { shellQuote, withoutKeys } from "../../src/plan/util/index.ts";
 import { readJsonFile } from "../../src/system/files.ts";
+import type { Log } from "../../src/system/output.ts";
 import { run, tryRun } from "../../src/system/run.ts";
 import { smallApp, UserRepository, usersPath } from "../../test/support/user-repository.ts";
 import { root } from "./bench-paths.ts";
+import { changedLine, type Project, unchangedTrials } from "./everyday-trials.ts";
 import { type BenchOptions, type MeasuredCommand, measureInTurn, runCommand } from "./measure.ts";
 import { installed, judged } from "./package.ts";
+import { SlowLine } from "./slow-line.ts";
 import { statusTable } from "./status.ts";
 import type { Row } from "./table.ts";
+import { runTrials } from "./trials.ts";
 
 const app = "everyday";
 const port = 9631;
+const stackFile = "Pulumi.dev.yaml";
 /** The highest multiples of kubectl's time on the checkout's Node. */
 const aims = { table: 3, read: 4, up: 1.5 };
 const manyServices = 10;
@@ -39,7 +46,7 @@ interface EverydayOptions extends BenchOptions {
 
 /**
  * Measures the installed package on the stack that `init` writes for a small app, with the machine's Node and with the checkout's.
- * `status` is then measured again with more services.
+ * A changed line and a slow line follow, and `status` with more services.
  */
 export async function benchEveryday({ rounds = 3, base, log }: EverydayOptions): Promise<Row[]> {
   const cluster = await localCluster();
@@ -86,6 +93,11 @@ export async function benchEveryday({ rounds = 3, base, log }: EverydayOptions):
     const applyPeer = [`kubectl apply of ${objects.length} objects, a dry run`, apply] as const;
     rows.push(...(await compare(user, [{ title: "up", command: "up", aim: aims.up }], applyPeer, rounds)));
 
+    const namespace = deployment?.metadata.namespace ?? "";
+    rows.push(
+      ...(await compareChanges(user, { path, kubeconfig, namespace, applyArgs: apply.args.slice(2) }, rounds, log)),
+    );
+
     const title = `status of ${manyServices} services`;
     log(title);
     await addServices(user, manyServices - 1);
@@ -102,6 +114,64 @@ export async function benchEveryday({ rounds = 3, base, log }: EverydayOptions):
       await tryRun(path, kubectl("delete", "namespace", "-l", `${ownerLabel}=${owner}`, "--wait=false").args);
     }
     user.remove();
+  }
+}
+
+interface Cluster {
+  /** Of kubectl. */
+  readonly path: string;
+  readonly kubeconfig: string;
+  readonly namespace: string;
+  readonly applyArgs: readonly string[];
+}
+
+/** A changed line on loopback, and then all commands through a slow line. Docker's push does not pass that. */
+async function compareChanges(user: UserRepository, cluster: Cluster, rounds: number, log: Log): Promise<Row[]> {
+  const file = join(dirname(user.directory), "kubeconfig");
+  copyFileSync(cluster.kubeconfig, file);
+  const stack = parseDocument(user.read(stackFile));
+  stack.setIn(["config", "quorum:controlPlane", "kubeconfig"], file);
+  // Without a health check, each rollout waits until its pod has run for 10 s.
+  stack.setIn(["config", "quorum:services", app, "probes"], "/");
+  user.write({ [stackFile]: stack.toString() });
+  const commit = (): Promise<string> => user.shell("git commit --quiet --all --message change");
+  const quorum = async (command: string): Promise<string> =>
+    (await runCommand(installed(user.directory, command))).stdout;
+  await commit();
+  await quorum("up");
+  const [registry, host] = [`localhost:${registryPort}`, await dockerHost()];
+  const kubectl = [cluster.path, "--kubeconfig", file].map(shellQuote).join(" ");
+  const project: Project = {
+    ...{ kubectl: `${kubectl} -n ${cluster.namespace}`, quorum, deployments: [app], context: "." },
+    registry: { push: registry, pull: registry },
+    connect: host === undefined ? "" : `export DOCKER_HOST=${shellQuote(host)}`,
+    change: (text) => (user.write(smallApp(text, port)), commit()),
+    expectPage: async (text) => {
+      const page = `fetch("http://127.0.0.1:${port}").then((response) => response.text()).then(console.log)`;
+      await user.shell(`npx --no quorum exec ${app} -- node --eval '${page}' | grep -x '${text}'`);
+    },
+  };
+  const changed = await changedLine(user, project);
+  const near = await runTrials([changed], { rounds, log });
+
+  using line = new SlowLine();
+  const direct = readFileSync(file, "utf8");
+  const { hostname, port: apiPort } = new URL(/server: (\S+)/.exec(direct)?.[1] ?? "");
+  const relay = await line.relay({ host: "127.0.0.1", port: 0 }, { host: hostname, port: Number(apiPort) });
+  const relayed = parseDocument(direct);
+  relayed.setIn(["clusters", 0, "cluster", "server"], `https://127.0.0.1:${(relay.address() as AddressInfo).port}`);
+  relayed.setIn(["clusters", 0, "cluster", "tls-server-name"], "kubernetes");
+  writeFileSync(file, relayed.toString());
+  try {
+    const args = cluster.applyArgs.map(shellQuote).join(" ");
+    const apply = { title: "kubectl's dry run", run: () => user.shell(`${kubectl} ${args}`) };
+    // kubectl keeps its discovery for each address.
+    await apply.run();
+    const trials = [changed, ...unchangedTrials(user, project, apply)];
+    return [...near, ...(await runTrials(trials, { rounds, log, line }))];
+  } finally {
+    writeFileSync(file, direct);
+    await user.shell(`${project.kubectl} delete deployment ${app}-by-hand`);
   }
 }
 
@@ -129,13 +199,12 @@ async function install(user: UserRepository, commit: string | undefined): Promis
 
 /** Deploys more services with the app's image. They request little, so that a small host has room for them. */
 async function addServices(user: UserRepository, count: number): Promise<void> {
-  const file = "Pulumi.dev.yaml";
-  const stack = parseDocument(user.read(file));
+  const stack = parseDocument(user.read(stackFile));
   for (let number = 1; number <= count; number++) {
     const service = { image: app, port, user: 1000, replicas: 1, resources: { requests: { cpu: "5m" } } };
     stack.setIn(["config", "quorum:services", `${app}-${number}`], service);
   }
-  user.write({ [file]: stack.toString() });
+  user.write({ [stackFile]: stack.toString() });
   await user.shell("git commit --quiet --all --message services && npx --no quorum up");
 }
 

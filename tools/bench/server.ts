@@ -1,44 +1,35 @@
 import { existingHosts, stopHost } from "../../src/local/hosts.ts";
+import { binaryPath } from "../../src/local/toolchain/index.ts";
+import { clusterRegistry } from "../../src/plan/images/index.ts";
 import { mapValues } from "../../src/plan/util/index.ts";
+import { socketDirOf } from "../../src/system/paths.ts";
 import { succeed } from "../../test/e2e/support/quorum.ts";
 import { Internet } from "../../test/e2e/support/rented/internet.ts";
 import { describeUse, platformUse, podUse } from "../../test/soak/support/pod-use.ts";
 import { fromGuide, SmallShop, smallServer } from "../../test/e2e/support/rented/small-shop.ts";
-import { type BenchOptions, median, timed } from "./measure.ts";
-import { type Row, spread } from "./table.ts";
+import { changedLine, type Project, unchangedTrials } from "./everyday-trials.ts";
+import { behindSlowLine } from "./far-server.ts";
+import { type BenchOptions, timed } from "./measure.ts";
+import type { Row } from "./table.ts";
+import { runTrials } from "./trials.ts";
 import { fromSharing, stagingSecrets } from "../../test/e2e/support/rented/sharing-guide.ts";
 
 /** The worker has the same image, and without a check of its own, each rollout would wait until it has run for 10 s. */
 const healthChecks = { "services/web/probes": "/", "services/worker/probes": { command: ["true"] } };
 
-/** From a bare server to HTTPS, deployments of one changed line, what the platform then requests and uses, and a further stack. */
+/** From a bare server to HTTPS, everyday commands from near and far, what the platform then requests and uses, and a further stack. */
 export async function benchServer({ rounds = 3, log }: BenchOptions): Promise<Row[]> {
   const [internet, server, shop] = [new Internet(), smallServer(1), new SmallShop()];
   const stopped = existingHosts();
+  const project = projectOf(shop);
   const deploy = async (text: string): Promise<void> => {
-    await shop.typed(fromGuide("quorum up"));
-    const page = await shop.curl("https://shop.example.com");
-    if (page !== text) throw new Error(`the app answers "${page}" instead of "${text}"`);
+    await project.quorum("up");
+    await project.expectPage(text);
   };
   const deployKeys = async (keys: Readonly<Record<string, unknown>>): Promise<void> => {
     shop.edit(keys);
     await shop.release("new settings");
     await deploy("new settings");
-  };
-  const compareChanges = async (variant: string): Promise<Row[]> => {
-    const [changes, restarts]: [number[], number[]] = [[], []];
-    for (let round = 1; round <= rounds; round++) {
-      const text = `change ${round} of ${rounds}, ${variant}`;
-      log(text);
-      await shop.release(text);
-      changes.push(await timed(() => deploy(text)));
-      restarts.push(await timed(() => restartPods(shop)));
-    }
-    const ratio = (median(restarts) ?? NaN) / (median(changes) ?? NaN);
-    return [
-      spread(`up of one changed line, ${variant}`, changes),
-      { ...spread(`kubectl rollout restart, ${variant}`, restarts), ratio },
-    ];
   };
   try {
     for (const name of stopped) await stopHost(name);
@@ -51,10 +42,16 @@ export async function benchServer({ rounds = 3, log }: BenchOptions): Promise<Ro
     const init = await timed(() => shop.typed(`${fromGuide("quorum init")} --env-file .env`));
     await shop.adaptStack();
     const first = await timed(() => deploy("first"));
-    const unchecked = await compareChanges("without health checks");
+    const onTrial = { ...(await changedLine(shop, project)), title: "up of a changed line without health checks" };
+    const unchecked = await runTrials([onTrial], { rounds, log });
     log("adding health checks");
     await deployKeys(healthChecks);
-    const checked = await compareChanges("with health checks");
+    const changed = await changedLine(shop, project);
+    const checked = await runTrials([changed], { rounds, log });
+    const far = await behindSlowLine(server, (line) =>
+      runTrials([changed, ...unchangedTrials(shop, project)], { rounds, log, line }),
+    );
+    await shop.kubectl("delete -n apps deployment web-by-hand worker-by-hand");
     // Staging is compared with the first deployment, which had none.
     await deployKeys(mapValues(healthChecks, () => undefined));
     log("the use of the pods");
@@ -64,6 +61,7 @@ export async function benchServer({ rounds = 3, log }: BenchOptions): Promise<Ro
       { measurement: "the first up, until HTTPS answers", seconds: first },
       ...unchecked,
       ...checked,
+      ...far,
       ...[...pods, { name: "the platform", ...platformUse(pods) }].map((pod) => ({
         measurement: pod.name,
         remark: describeUse(pod),
@@ -98,7 +96,21 @@ async function addStaging(shop: SmallShop, first: number): Promise<Row[]> {
   ];
 }
 
-/** What Kubernetes itself needs for such a deployment. */
-async function restartPods(shop: SmallShop): Promise<void> {
-  for (const verb of ["restart", "status"]) await shop.kubectl(`rollout ${verb} -n apps deploy/web deploy/worker`);
+function projectOf(shop: SmallShop): Project {
+  const kubectl = `${binaryPath("kubernetes", "kubectl")} --kubeconfig .quorum/prod.kubeconfig`;
+  const { pod, port, host } = clusterRegistry;
+  return {
+    ...{ kubectl: `${kubectl} -n apps`, deployments: ["web", "worker"], context: "app" },
+    registry: { push: `127.0.0.1:${port}`, pull: host },
+    connect: `export DOCKER_HOST=unix://${socketDirOf(shop.directory)}/docker.sock
+exec 3< <(exec ${kubectl} port-forward -n registry pod/${pod} ${port} 2>&1)
+trap "kill $!" EXIT
+read -r <&3`,
+    change: (text) => shop.release(text),
+    quorum: (command) => shop.typed(`npx quorum ${command} --stack prod`),
+    expectPage: async (text) => {
+      const page = await shop.curl("https://shop.example.com");
+      if (page !== text) throw new Error(`the app answers "${page}" instead of "${text}"`);
+    },
+  };
 }
