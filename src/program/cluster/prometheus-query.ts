@@ -18,12 +18,17 @@ export async function queryPrometheus(
   return (await readPrometheus(kubectl, endpoint, expressions)).map(numberOf);
 }
 
-/** Like `queryPrometheus`, with the whole response to each expression. */
+/**
+ * Like `queryPrometheus`, with the whole response to each expression.
+ *
+ * @param onConnected called before the first request
+ */
 export async function readPrometheus(
   kubectl: KubectlClient,
   endpoint: PrometheusEndpoint,
   expressions: readonly string[],
   signal?: AbortSignal,
+  onConnected?: () => void,
 ): Promise<unknown[]> {
   using prometheus = await connectToPart(
     kubectl,
@@ -31,6 +36,7 @@ export async function readPrometheus(
     { service: "prometheus", port: parts.prometheus.port },
     signal,
   );
+  onConnected?.();
   const answers = expressions.map((query) =>
     prometheus.request(`/api/v1/query?${new URLSearchParams({ query }).toString()}`),
   );

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { imageCatalog } from "../../../src/config/parse.ts";
 import { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
@@ -85,6 +85,24 @@ it.each([
   onTestFinished(() => void server.close());
   fakeProgram("kubectl", `echo "Forwarding from 127.0.0.1:${(server.address() as AddressInfo).port}"; exec sleep 600`);
   expect((await readAlerts()).join("\n")).toMatch(expected);
+});
+
+it("the time for Prometheus counts from the request, as a forward takes seconds from far away", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const delays = [2500, 3500];
+  const server = createServer((_, response) => {
+    vi.advanceTimersByTime(delays.shift() ?? 0);
+    response.end(JSON.stringify({ data: { result: [{ metric: { alertname: "A" } }] } }));
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  fakeProgram("kubectl", `echo "Forwarding from 127.0.0.1:${(server.address() as AddressInfo).port}"; exec sleep 600`);
+  for (const expected of ["alerts are firing: A", "alerts are unknown"]) {
+    const reading = readAlerts(3);
+    vi.advanceTimersByTime(5000);
+    expect(await reading).toEqual([expect.stringContaining(expected)]);
+  }
 });
 
 it("is silent for a role that may not connect to Prometheus, but not if that hangs", async () => {
