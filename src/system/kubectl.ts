@@ -8,9 +8,9 @@ import { attempt } from "../plan/util/index.ts";
 import { fromHome } from "../config/home-path.ts";
 import { endOf, type ProcessResult, runProcess, refuseIfInterrupted } from "./process.ts";
 import { logPath } from "./proxied-log.ts";
-import { ReadProxy, sharedProxy } from "./read-proxy.ts";
+import { type ApiRead, ReadProxy, sharedProxy } from "./read-proxy.ts";
 import { answeringServerFlags, withChosenServer } from "./api-address.ts";
-import { proxiedGet, rawResult } from "./proxied-get.ts";
+import { proxiedDryRun, proxiedGet, rawResult } from "./proxied-get.ts";
 import {
   errorOf,
   hasReason,
@@ -177,6 +177,20 @@ export class KubectlClient {
     }
   }
 
+  /** Tries objects side by side. @returns undefined unless reads are shared and the API server accepts every object */
+  protected async tryThroughProxy(
+    objects: Parameters<typeof proxiedDryRun>[1],
+    query: URLSearchParams,
+  ): Promise<ProcessResult | undefined> {
+    await this.#chooseServer();
+    refuseIfInterrupted();
+    const proxy = this.#sharedProxy();
+    if (proxy?.isKept !== true) return undefined;
+    const kubectl = [this.#settings.path, ...this.#withCluster([])];
+    const read = (what: ApiRead) => proxy.read(kubectl, what, this.#settings.timeoutSeconds ?? 30);
+    return proxiedDryRun({ read, discovery: proxy.discovery }, objects, query);
+  }
+
   /** The error that a failed command reports. */
   protected failure(stderr: string): Error {
     const { kubeconfig = "" } = this.#settings.access;
@@ -224,7 +238,7 @@ export class KubectlClient {
     refuseIfInterrupted();
     const proxy = this.#sharedProxy() ?? this.#proxy;
     const kubectl = [this.#settings.path, ...this.#withCluster([])];
-    const read = (path: string) => proxy.read(kubectl, path, timeoutSeconds);
+    const read = (what: ApiRead) => proxy.read(kubectl, what, timeoutSeconds);
     if (verb === "logs") {
       const log = proxy.isKept ? logPath(args) : undefined;
       return log === undefined ? undefined : rawResult(await read(log));

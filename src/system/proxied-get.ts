@@ -1,10 +1,11 @@
 import { parseArgs } from "node:util";
 import { attempt, isMapping, parseJson, withoutKeys } from "../plan/util/index.ts";
+import { mapLimited } from "./concurrency.ts";
 import type { ProcessResult } from "./process.ts";
-import type { ApiResponse, ReadProxy } from "./read-proxy.ts";
+import { type ApiRead, type ApiResponse, maxSockets, type ReadProxy } from "./read-proxy.ts";
 
-interface Api extends Pick<ReadProxy, "discovery"> {
-  readonly read: (path: string) => Promise<ApiResponse | undefined>;
+interface Api<Read = string> extends Pick<ReadProxy, "discovery"> {
+  readonly read: (what: Read) => Promise<ApiResponse | undefined>;
 }
 
 interface Resource {
@@ -78,9 +79,7 @@ export async function proxiedGet(api: Api, args: readonly string[], input = ""):
   const { values, positionals } = parsed;
   const [types = "", name] = positionals;
   const shown = (object: ApiObject): object =>
-    values["show-managed-fields"] === true
-      ? object
-      : { ...object, metadata: withoutKeys(object.metadata, "managedFields") };
+    values["show-managed-fields"] === true ? object : withoutManagedFields(object);
   const listOf = async (found: readonly Promise<ApiObject[]>[]): Promise<ProcessResult> =>
     printed({ apiVersion: "v1", kind: "List", items: (await Promise.all(found)).flat().map(shown) });
   const mayBeMissing = values["ignore-not-found"] === true;
@@ -111,6 +110,43 @@ export async function proxiedGet(api: Api, args: readonly string[], input = ""):
     throw error;
   }
 }
+
+/**
+ * What a server-side dry run of `kubectl apply` prints. kubectl itself waits a round trip for each object.
+ *
+ * @returns undefined after any error
+ */
+export async function proxiedDryRun(
+  api: Api<ApiRead>,
+  objects: readonly ApiObject[],
+  query: URLSearchParams,
+): Promise<ProcessResult | undefined> {
+  const left = { isNeeded: true };
+  try {
+    const items = await mapLimited(objects, maxSockets, async (object) => {
+      if (!left.isNeeded) throw new NeedsKubectl();
+      const { apiVersion, kind, metadata } = object;
+      const resource = await findResource(api, [apiVersion], (each) => each.kind === kind);
+      const path = `${pathOf(resource, metadata.namespace)}/${encodeURIComponent(metadata.name)}`;
+      // The server reads it as YAML, in which these two are line breaks.
+      const tried = JSON.stringify(object).replace(
+        /[\u2028\u2029]/g,
+        (mark) => `\\u${mark.charCodeAt(0).toString(16)}`,
+      );
+      return withoutManagedFields(bodyOf(await api.read({ path, query, tried })) as ApiObject);
+    });
+    return printed({ apiVersion: "v1", kind: "List", items });
+  } catch (error) {
+    left.isNeeded = false;
+    if (error instanceof NeedsKubectl) return undefined;
+    throw error;
+  }
+}
+
+const withoutManagedFields = (object: ApiObject): object => ({
+  ...object,
+  metadata: withoutKeys(object.metadata, "managedFields"),
+});
 
 /** kubectl sorts the keys, unlike the API server, and stored hashes of live objects depend on their order. */
 function printed(document: object | undefined): ProcessResult {
@@ -186,7 +222,7 @@ async function findResource(
 const jsonOf = ({ body }: ApiResponse): unknown => attempt(() => parseJson(body, "the API server's response"));
 
 function bodyOf(response: ApiResponse | undefined): unknown {
-  const body = response?.status === 200 ? jsonOf(response) : undefined;
+  const body = response?.status === 200 || response?.status === 201 ? jsonOf(response) : undefined;
   if (!isMapping(body)) throw new NeedsKubectl();
   return body;
 }

@@ -11,9 +11,12 @@ export interface ApiResponse {
   readonly body: string;
 }
 
+/** A path to read, or an object to try there in a dry run of a server-side apply. */
+export type ApiRead = string | { readonly path: string; readonly query: URLSearchParams; readonly tried: string };
+
 /** Fewer simultaneous reads are as fast with a kubectl for each. */
 const minReads = 3;
-const maxSockets = 16;
+export const maxSockets = 16;
 /** A connection to a server that has lost its power stays silent. After this time kubectl takes over, which can choose another server. */
 const maxSeconds = 10;
 
@@ -40,7 +43,7 @@ export function sharedProxy(keyOf: () => string): ReadProxy | undefined {
 }
 
 /**
- * Sends reads through one `kubectl proxy`, as each start of kubectl costs far more than its request. The proxy is read-only, and
+ * Sends reads and dry runs through one `kubectl proxy`, as each start of kubectl costs far more than its request. The proxy
  * listens on a socket that only this user can open. It ends with a burst of reads, unless it is kept.
  */
 export class ReadProxy {
@@ -57,7 +60,7 @@ export class ReadProxy {
    * @param kubectl the program, and the flags that select the cluster
    * @returns undefined if there is no burst, no proxy or no response: kubectl itself then reads the path, and explains any error
    */
-  async read(kubectl: readonly string[], path: string, timeoutSeconds: number): Promise<ApiResponse | undefined> {
+  async read(kubectl: readonly string[], what: ApiRead, timeoutSeconds: number): Promise<ApiResponse | undefined> {
     if (process.platform === "win32") return undefined;
     this.#reads++;
     let running: RunningProxy | undefined;
@@ -67,10 +70,10 @@ export class ReadProxy {
       running = this.#running;
       const socketPath = await running?.socket;
       if (running === undefined || socketPath === undefined) return undefined;
-      return await request(running.agent, socketPath, path, Math.min(timeoutSeconds, maxSeconds));
+      return await request(running.agent, socketPath, what, Math.min(timeoutSeconds, maxSeconds));
     } catch {
       // A node or a pod that is silent says nothing about the connection.
-      if (running === this.#running && !/\/proxy\/|\/log\?/.test(path)) this.stop();
+      if (running === this.#running && !(typeof what === "string" && /\/proxy\/|\/log\?/.test(what))) this.stop();
       return undefined;
     } finally {
       // A turn later, as a response often leads to the next read.
@@ -104,7 +107,7 @@ function startProxy(kubectl: readonly string[]): RunningProxy {
   const directory = mkdtempSync(join(tmpdir(), "quorum-"));
   const path = join(directory, "api");
   // A server's URL can have a path, as with Rancher.
-  const flags = [`--unix-socket=${path}`, "--append-server-path", "--reject-methods=^(POST|PUT|PATCH|DELETE)$"];
+  const flags = [`--unix-socket=${path}`, "--append-server-path", "--reject-methods=^(POST|PUT|DELETE)$"];
   const child = spawn("/bin/sh", ["-c", untilInputCloses, "sh", ...kubectl, "proxy", ...flags], {
     stdio: ["pipe", "pipe", "ignore"],
   });
@@ -123,14 +126,26 @@ function startProxy(kubectl: readonly string[]): RunningProxy {
   return { socket, agent, stop };
 }
 
-function request(agent: Agent, socketPath: string, path: string, timeoutSeconds: number): Promise<ApiResponse> {
+function request(agent: Agent, socketPath: string, what: ApiRead, timeoutSeconds: number): Promise<ApiResponse> {
   // For the default, `localhost`, Node compiles its pattern of IPv6 addresses, which takes longer than a request.
   const host = "127.0.0.1";
+  const target =
+    typeof what === "string"
+      ? { path: what }
+      : {
+          method: "PATCH",
+          path: `${what.path}?dryRun=All&${what.query.toString()}`,
+          headers: { "content-type": "application/apply-patch+yaml" },
+        };
   return new Promise((resolve, reject) => {
     http()
-      .get({ socketPath, host, path, agent, signal: AbortSignal.timeout(timeoutSeconds * 1000) }, (response) => {
-        text(response).then((body) => resolve({ status: response.statusCode, body }), reject);
-      })
-      .on("error", reject);
+      .request(
+        { socketPath, host, agent, ...target, signal: AbortSignal.timeout(timeoutSeconds * 1000) },
+        (response) => {
+          text(response).then((body) => resolve({ status: response.statusCode, body }), reject);
+        },
+      )
+      .on("error", reject)
+      .end(typeof what === "string" ? undefined : what.tried);
   });
 }

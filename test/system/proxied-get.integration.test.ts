@@ -1,9 +1,10 @@
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
+import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
 import { Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
 import { getItems, getMany, getOne } from "../../src/engine/kubernetes/read-objects.ts";
@@ -72,10 +73,15 @@ function respond({ pathname, searchParams }: URL): [number, object] {
 }
 
 /** Clients with the real kubectl for that API server, and the process ID and verb of each start. */
-async function cluster() {
-  const server = createServer(({ url = "" }, response) => {
-    const [status, body] = respond(new URL(url, "http://api"));
-    response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
+async function cluster(onApply?: (url: URL, body: string) => Promise<[number, object]>) {
+  const answer = async (request: IncomingMessage) => {
+    const url = new URL(request.url ?? "", "http://api");
+    return request.method === "PATCH" && onApply ? onApply(url, await text(request)) : respond(url);
+  };
+  const server = createServer((request, response) => {
+    void answer(request).then(([status, body]) =>
+      response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body)),
+    );
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
@@ -128,4 +134,39 @@ test("shared reads have kubectl's own results and errors, from one proxy that en
   expect(later.map(([, verb]) => verb)).toEqual(["get", "proxy", ...leftToKubectl.map(() => "get")]);
   const isRunning = () => spawnSync("sh", ["-c", `kill -0 ${later[1]?.[0] ?? ""}`]).status === 0;
   await expect.poll(isRunning, { timeout: hangMillis }).toBe(false);
+});
+
+test("dry runs go side by side, with kubectl's own requests, results and errors", async () => {
+  const requests: string[] = [];
+  let together = Promise.resolve();
+  let onRequest = () => undefined as unknown;
+  const { client, starts } = await cluster(async ({ pathname, searchParams }, body) => {
+    searchParams.delete("timeout");
+    searchParams.sort();
+    requests.push(`${pathname}?${searchParams.toString()} ${body.trim()}`);
+    onRequest();
+    await together;
+    const name = pathname.split("/").at(-1) ?? "";
+    return name === "denied"
+      ? failure(403, "Forbidden", name)
+      : [name === "new" ? 201 : 200, { ...type, ...item(name) }];
+  });
+  const tryAll = (...names: string[]) => {
+    const objects = names.map((name) => ({
+      ...{ apiVersion: "v1", data: { text: "two\u2028lines" }, kind: "ConfigMap" },
+      metadata: { name, namespace: "apps" },
+    }));
+    return client().apply(objects, { dryRun: true }).then(JSON.stringify, String);
+  };
+  const refusal = await tryAll("web", "denied");
+  requests.length = 0;
+  const expected = [await tryAll("web", "new", "db"), requests.splice(0).sort()];
+
+  using _reads = shareReads();
+  await client().get(named("web"));
+  const before = starts().length;
+  together = new Promise((resolve) => (onRequest = () => requests.length === 3 && resolve()));
+  expect([await tryAll("web", "new", "db"), requests.sort()]).toEqual(expected);
+  expect(starts().slice(before)).toEqual([[expect.any(String), "proxy"]]);
+  expect(await tryAll("web", "denied")).toBe(refusal);
 });

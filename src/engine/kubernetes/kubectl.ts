@@ -24,6 +24,7 @@ export const recordsNamespace = (): string => preparedPool() ?? systemNamespace;
 
 export interface ApplyOptions {
   readonly dryRun: boolean;
+  /** A dry run may report none. */
   readonly onWarning?: (line: string) => void;
   /** The field manager. @default quorum */
   readonly manager?: string;
@@ -151,13 +152,17 @@ export class Kubectl extends KubectlClient {
   /** Server-side apply. With `dryRun`, returns the resulting objects, in no particular order. */
   async apply(objects: readonly KubeObject[], options: ApplyOptions): Promise<KubeObject[]> {
     if (objects.length === 0) return [];
+    const { manager = fieldManager, force = true } = options;
+    const query = new URLSearchParams({ fieldManager: manager, force: String(force), fieldValidation: "Ignore" });
+    const tried = options.dryRun ? await this.tryThroughProxy(objects, query) : undefined;
+    if (tried !== undefined) return parseObjects(tried.stdout);
     const output = options.dryRun ? ["--dry-run=server", "-o", "json"] : [];
     // Server-side validation rejects unknown fields and names the object; kubectl's own validation does not.
     const args = [
       "apply",
       "--server-side",
-      ...(options.force === false ? [] : ["--force-conflicts"]),
-      `--field-manager=${options.manager ?? fieldManager}`,
+      ...(force ? ["--force-conflicts"] : []),
+      `--field-manager=${manager}`,
       "--validate=ignore",
       ...output,
       "-f",
