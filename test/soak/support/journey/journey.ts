@@ -39,6 +39,8 @@ export function journey(name: string, fixture: Fixture, declareSteps: (step: Ste
   beforeAll(async () => {
     if (mode === "continue") await fixture.resume();
     else {
+      // A cleaner of temporary files may have left repositories without the progress, by which the runner finds a fixture.
+      rmSync(journeyDirectory, { recursive: true, force: true });
       writeProgress({ journey: name });
       await fixture.create();
       writeProgress({ journey: name, passed });
