@@ -3,7 +3,7 @@ import type { AddressInfo } from "node:net";
 import { gzipSync } from "node:zlib";
 import { tarOf } from "../../src/cli/bundle/tar.ts";
 import type { ImageConfig } from "../../src/oci/image-config.ts";
-import { digestOfBytes } from "../../src/oci/repository.ts";
+import { digestOfBytes, type Manifest } from "../../src/oci/repository.ts";
 
 interface Answer {
   readonly status: number;
@@ -143,8 +143,12 @@ export class FakeRegistry {
     if (kind === "blobs/uploads") return this.#upload(method, repository, url, content);
     if (kind === "referrers") return this.#referrers(repository, name, Number(url.searchParams.get("from")));
     if (kind === "manifests" && method === "PUT") {
-      const { layers = [], manifests = [] } = JSON.parse(content.toString()) as Record<string, { digest: string }[]>;
-      if (layers.some(({ digest }) => !this.blobs.has(`${repository} ${digest}`))) return { status: 400 };
+      const { config = [], layers = [], manifests = [] } = JSON.parse(content.toString()) as Manifest;
+      const errors = layers
+        .concat(config)
+        .filter(({ digest }) => !this.blobs.has(`${repository} ${digest}`))
+        .map(({ digest }) => ({ code: "MANIFEST_BLOB_UNKNOWN", message: "blob unknown to registry", detail: digest }));
+      if (errors.length > 0) return { status: 400, body: JSON.stringify({ errors }) };
       const whole = manifests.every(({ digest }) => this.manifests.has(`${repository} ${digest}`));
       if (!whole && this.#settings.partialLists !== true) return { status: 400 };
       this.#keep(repository, name, headers["content-type"] ?? "", content);
