@@ -56,7 +56,9 @@ export async function bundle(root: string, out: string): Promise<void> {
       plugins: [ownPaths(pathOf), effects],
     });
     const names = { chunkFileNames: `${chunkDirectory}/[name].js`, minifyInternalExports: false };
-    return (await build.generate({ ...names, ...options })).output.filter((file) => file.type === "chunk");
+    // Editors read the documentation from the declarations, and every command would load it in vain.
+    const { output } = await build.generate({ ...names, comments: { jsdoc: false }, ...options });
+    return output.filter((file) => file.type === "chunk");
   };
   const groups = groupsOf(await generate({}), pathOf);
   const name = (id: string): string | null => (files.includes(id) ? null : (groups.get(id) ?? null));
