@@ -101,7 +101,7 @@ describe.each([
           `echo sesame | script --quiet --return --command ${shellQuote(`${launcher} up --yes`)} /dev/null`,
         );
       else await quorum("up");
-      expect(await quorum("exec web -- printenv TEXT")).toContain(text);
+      expect(await quorum("exec web -- sh -c 'echo $TEXT'")).toContain(text);
       expect(await quorum("logs web")).toContain(`started as ${text}`);
       expect(JSON.parse(await user.shell(`${launcher} status web --json`)).metrics).toHaveProperty("alerts");
     },
