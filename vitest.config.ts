@@ -47,7 +47,8 @@ class StoryOrder extends BaseSequencer {
 const integrationTests = ["test/**/*.integration.test.ts", "app/test/**/*.integration.test.ts"];
 
 const withoutCluster = {
-  env: { QUORUM_NOTHING_BUILT: "1" },
+  // A test's context must never be one of the contributor's.
+  env: { QUORUM_NOTHING_BUILT: "1", KUBECONFIG: "/dev/null" },
   globalSetup: ["test/support/commands/setup.ts"],
   setupFiles: ["test/support/seed.ts", "test/support/describe-processes.ts"],
   // A worker reuses its loaded modules for all of its files, which saves a quarter of the CPU time.

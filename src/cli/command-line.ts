@@ -115,7 +115,7 @@ export async function runCommandLine(commands: Commands): Promise<void> {
     process.stderr.write(
       `${paint(["bold", "red"], "quorum:", process.stderr)} ${describeFailure(addLineNumbers(error), process.env["QUORUM_DEBUG"] === "1")}\n`,
     );
-    if ((await import("../system/kubectl-errors.ts")).isForbidden(error))
+    if ((await import("../system/kube-api/api-error.ts")).isForbidden(error))
       process.stderr.write(`${(await import("./role-advice.ts")).roleAdvice(process.argv.slice(2))}\n`);
     if (await mayBeInProgram(error))
       process.stderr.write(

@@ -1,7 +1,8 @@
 import type { Config } from "../config/parse.ts";
 import { viewerAccount } from "../plan/platform/index.ts";
 import { grafanaAdminSecret } from "../plan/monitoring/index.ts";
-import { getOne, type KubectlCaller } from "../engine/kubernetes/read-objects.ts";
+import type { Kubectl } from "../engine/kubernetes/kubectl.ts";
+import { getOne } from "../engine/kubernetes/read-objects.ts";
 
 /** Minimum lifetime that the API server allows. */
 const minMinutes = 10;
@@ -25,7 +26,7 @@ export function tokenMinutes(duration: string): number {
  * @throws if the stack has no UI, or is not deployed yet
  */
 export async function uiToken(
-  kubectl: KubectlCaller,
+  kubectl: Pick<Kubectl, "find" | "post">,
   { ui, namespaces, skipped }: Pick<Config, "ui" | "namespaces" | "skipped">,
   minutes: number,
 ): Promise<string> {
@@ -38,15 +39,18 @@ export async function uiToken(
     );
   }
   const namespace = namespaces.ui;
-  const account = await kubectl.call(["get", "sa", viewerAccount, "-n", namespace, "--ignore-not-found", "-o", "name"]);
-  if (account.trim() === "")
+  if ((await getOne(kubectl, "serviceaccounts", namespace, viewerAccount)) === undefined)
     throw new Error(`ServiceAccount ${namespace}/${viewerAccount} does not exist yet; create it with npx quorum up`);
-  return (await kubectl.call(["create", "token", viewerAccount, "-n", namespace, `--duration=${minutes}m`])).trim();
+  const { status } = await kubectl.post<{ status: { token: string } }>(
+    `/api/v1/namespaces/${namespace}/serviceaccounts/${viewerAccount}/token`,
+    { apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest", spec: { expirationSeconds: minutes * 60 } },
+  );
+  return status.token;
 }
 
 /** The password of Grafana's user admin. @throws if the stack has no Grafana, or is not deployed yet */
 export async function grafanaPassword(
-  kubectl: KubectlCaller,
+  kubectl: Pick<Kubectl, "find">,
   { monitoring, namespaces }: Pick<Config, "monitoring" | "namespaces">,
 ): Promise<string> {
   const { grafana, ofOwner } = monitoring;
@@ -55,7 +59,7 @@ export async function grafanaPassword(
   if (!grafana.enabled && !isOffered)
     throw new Error("this stack has no Grafana; set quorum:monitoring.grafana.enabled to true and run up");
   const { name, key } = grafanaAdminSecret;
-  const secret = await getOne<{ data?: Record<string, string> }>(kubectl, "secret", namespace, name);
+  const secret = await getOne<{ data?: Record<string, string> }>(kubectl, "secrets", namespace, name);
   const password = secret?.data?.[key];
   if (password === undefined)
     throw new Error(`Secret ${namespace}/${name} does not exist yet; create it with npx quorum up`);

@@ -4,7 +4,8 @@ import { extname, join } from "node:path";
 import { attempt } from "../plan/util/index.ts";
 import { thisMachine, unsupportedReasons } from "../system/machine-facts.ts";
 import { timed } from "../system/phases.ts";
-import { pause, runProcess } from "../system/process.ts";
+import { KubectlClient } from "../system/kubectl.ts";
+import { pause } from "../system/process.ts";
 import { chooseRelease } from "./choose-release.ts";
 import { balancerOf, loadBalancer } from "./cluster-project.ts";
 import { removeDocker } from "./docker.ts";
@@ -121,9 +122,18 @@ export async function ensureLocal(needs: LocalRequirements, log: Log): Promise<{
 async function waitForApi(stack: string, log: Log): Promise<void> {
   const kubeconfig = join(stateDir, `${stack}.kubeconfig`);
   if (!existsSync(kubeconfig)) return;
-  const ready = ["--kubeconfig", kubeconfig, "get", "--raw", "/readyz", "--request-timeout=5s"];
+  const kubectl = new KubectlClient({
+    path: binaryPath("kubernetes", "kubectl"),
+    access: { kubeconfig },
+    timeoutSeconds: 5,
+  });
+  const isReady = () =>
+    kubectl.read("/readyz", { idempotent: false }).then(
+      () => true,
+      () => false,
+    );
   const ends = performance.now() + bootSeconds * 1000;
-  while ((await runProcess(binaryPath("kubernetes", "kubectl"), ready)).code !== 0) {
+  while (!(await isReady())) {
     if (performance.now() > ends) return log(`the API server of stack ${stack} is not ready after ${bootSeconds} s`);
     await pause(500);
   }

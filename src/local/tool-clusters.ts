@@ -1,11 +1,13 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { dockerDesktopContext } from "../plan/cluster/index.ts";
-import { parseJson, parseYaml } from "../plan/util/index.ts";
+import { listOf, parseJson, parseYaml, valueAt } from "../plan/util/index.ts";
 import { Interrupted } from "../system/errors.ts";
 import { writePrivate } from "../system/files.ts";
+import type { KubeObject } from "../system/kube-api/client.ts";
+import type { KubectlClient, KubectlTarget } from "../system/kubectl.ts";
 import { stateDir } from "../system/paths.ts";
-import { lastLines, type ProcessResult, runProcess } from "../system/process.ts";
+import { lastLines, runProcess } from "../system/process.ts";
 import { unreachableReason } from "../oci/reach.ts";
 import { registryUrl } from "../oci/reference.ts";
 import { findProgram } from "./packages.ts";
@@ -67,20 +69,32 @@ export function toolCluster(context: string, view: KubeconfigView): ToolCluster 
 export const isToolContext = (context: string): boolean =>
   context === "minikube" || toolCluster(context, {}) !== undefined;
 
-/** The user's own kubectl, else quorum's; undefined if neither is available. */
-export async function kubectl(args: readonly string[]): Promise<ProcessResult | undefined> {
+/** Uses the user's own kubectl, else quorum's; undefined if neither is available, or if the use fails. */
+async function withKubectl<Result>(use: (path: string) => Promise<Result>): Promise<Result | undefined> {
   try {
-    return await runProcess(findProgram("kubectl") ?? (await toolPath("kubectl")), args);
+    return await use(findProgram("kubectl") ?? (await toolPath("kubectl")));
   } catch (error) {
     if (error instanceof Interrupted) throw error;
     return undefined;
   }
 }
 
+/** Reads from a cluster that may be off; undefined if it does not respond in a few seconds, or refuses. */
+export function probeCluster<Result>(
+  access: KubectlTarget,
+  read: (kubectl: KubectlClient) => Promise<Result>,
+): Promise<Result | undefined> {
+  return withKubectl(async (path) => {
+    // Commands without a cluster load this module too.
+    const { KubectlClient } = await import("../system/kubectl.ts");
+    return read(new KubectlClient({ path, access, timeoutSeconds: 5 }));
+  });
+}
+
 /** The kubeconfig that kubectl reads, without its secrets; empty if kubectl is not available. */
 export async function readKubeconfig(file?: string): Promise<KubeconfigView> {
   const flags = file === undefined ? [] : ["--kubeconfig", file];
-  const result = await kubectl([...flags, "config", "view", "--output=json"]);
+  const result = await withKubectl((path) => runProcess(path, [...flags, "config", "view", "--output=json"]));
   return result?.code === 0 ? (parseJson(result.stdout, "kubectl's output") as KubeconfigView) : {};
 }
 
@@ -128,30 +142,29 @@ export async function needsLoading(cluster: ToolCluster, { registry, builds }: B
  * @see https://kind.sigs.k8s.io/docs/user/local-registry
  */
 export async function pullsFrom({ context }: ToolCluster, registry: string): Promise<boolean> {
-  const result = await kubectl([
-    ...["--context", context, "get", "configmap", "local-registry-hosting", "--namespace", "kube-public"],
-    ...["--ignore-not-found", "--request-timeout=5s", "--output=jsonpath={.data.localRegistryHosting\\.v1}"],
-  ]);
-  if (result?.code !== 0 || result.stdout.trim() === "") return false;
-  return (parseYaml(result.stdout, "the cluster's local-registry-hosting") as { host?: string }).host === registry;
+  const name = { namespace: "kube-public", name: "local-registry-hosting" };
+  const hosting = await probeCluster({ context }, (kubectl) => kubectl.find("configmaps", name));
+  const text = valueAt(hosting, ["data", "localRegistryHosting.v1"]);
+  if (typeof text !== "string" || text.trim() === "") return false;
+  return (parseYaml(text, "the cluster's local-registry-hosting") as { host?: string }).host === registry;
 }
 
-/** A field of each node; empty if the cluster does not respond. */
-async function queryNodes({ context }: ToolCluster, path: string): Promise<string[]> {
-  const output = `--output=jsonpath={range .items[*]}${path} {"\\n"}{end}`;
-  const result = await kubectl(["--context", context, "get", "nodes", "--request-timeout=5s", output]);
-  return (result?.code === 0 ? result.stdout : "").split("\n").filter((line) => line !== "");
+/** Empty if the cluster does not respond. */
+async function readNodes({ context }: ToolCluster): Promise<KubeObject[]> {
+  return (await probeCluster({ context }, (kubectl) => kubectl.list("nodes"))) ?? [];
 }
 
 /** Whether every node reports the image; nodes only list their largest images. */
 async function nodesHave(cluster: ToolCluster, image: string): Promise<boolean> {
-  const nodes = await queryNodes(cluster, "{.status.images[*].names[*]}");
-  return nodes.length > 0 && nodes.every((line) => line.split(" ").includes(image));
+  const nodes = await readNodes(cluster);
+  const namesOn = (node: KubeObject) =>
+    listOf(valueAt(node, ["status", "images"])).flatMap((each) => listOf(valueAt(each, ["names"])));
+  return nodes.length > 0 && nodes.every((node) => namesOn(node).includes(image));
 }
 
 /** UIDs of the nodes: a re-created node has a new one, and none of the images that were loaded before. */
 export async function nodeIds(cluster: ToolCluster): Promise<string[]> {
-  return (await queryNodes(cluster, "{.metadata.uid}")).map((id) => id.trim()).sort();
+  return (await readNodes(cluster)).map(({ metadata }) => String(metadata["uid"])).sort();
 }
 
 /**
@@ -163,7 +176,9 @@ export async function nodeIds(cluster: ToolCluster): Promise<string[]> {
 export async function loadImage(cluster: ToolCluster, image: string, dockerHost?: string): Promise<boolean> {
   const { tool, load } = cluster;
   if (tool === "Colima" || tool === "Rancher Desktop") {
-    const runtimes = await queryNodes(cluster, "{.status.nodeInfo.containerRuntimeVersion}");
+    const runtimes = (await readNodes(cluster)).map((node) =>
+      String(valueAt(node, ["status", "nodeInfo", "containerRuntimeVersion"])),
+    );
     if (runtimes.some((runtime) => runtime.startsWith("containerd:")))
       throw new Error(
         `${tool} runs its pods with containerd, which does not have Docker's image ${image}; select Docker as its runtime, or set quorum:images.registry to one that it can pull from`,

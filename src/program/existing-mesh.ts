@@ -59,7 +59,7 @@ async function findMesh(kubectl: KubectlClient, config: StackContext["config"]):
   const webhooks = await tried(mutatingWebhooks(kubectl));
   const ending = revisionEnding(mesh, webhooks ?? []);
   const configMap = (name: string) =>
-    tried(readObject<LiveConfigMap>(kubectl, { apiVersion: "v1", kind: "configmaps", name }, namespaces.mesh));
+    tried(readObject<LiveConfigMap>(kubectl, { apiVersion: "v1", kind: "ConfigMap", name }, namespaces.mesh));
   const { meshConfig, values, images = [] } = (await tried(istiodSettings(configMap, ending))) ?? {};
   const jobs = Object.keys(config.jobs).length > 0 || dumpsInMesh(config).length > 0;
   return {
@@ -111,7 +111,7 @@ async function environmentOf(
   namespace: string,
   name: string,
 ): Promise<Record<string, string | undefined>> {
-  const found = await readObject<Istiod>(kubectl, { apiVersion: "apps/v1", kind: "deployments", name }, namespace);
+  const found = await readObject<Istiod>(kubectl, { apiVersion: "apps/v1", kind: "Deployment", name }, namespace);
   const containers = found?.spec?.template?.spec?.containers ?? [];
   return Object.fromEntries(containers.flatMap(({ env = [] }) => env.map((item) => [item.name, item.value])));
 }

@@ -9,28 +9,38 @@ const connectMilliseconds = 2000;
 const serverLine = /^ +server: https:\/\/([\w.-]+):(\d+)$/m;
 const serversComment = /^# API servers: (.+)\n/;
 
+/** One address of the API, and the name for which its certificate is verified. */
+export interface ApiServer {
+  readonly url: string;
+  readonly name: string;
+}
+
 /** The result for each server, so that a command waits for a silent address only once. */
-const probed = new Map<string, Promise<readonly string[]>>();
+const probed = new Map<string, Promise<ApiServer | undefined>>();
+/** Requests that fail together share one probe. */
+const probing = new Set<string>();
 
 /**
- * The flags with which kubectl avoids a server that is off, if the API's name has several addresses. Otherwise each call could wait ten
- * seconds for that address, which is the whole timeout of some. The certificate is still verified for the name.
+ * The server to use instead of one that is off, if the API has several addresses. Otherwise each connection could wait ten seconds for
+ * that address, which is the whole timeout of some requests.
  *
  * @param kubeconfig the path of a kubeconfig with one cluster
  * @param isStale whether a connection has failed since the last result
  */
-export function answeringServerFlags(kubeconfig: string, isStale = false): Promise<readonly string[]> {
+export function answeringServer(kubeconfig: string, isStale = false): Promise<ApiServer | undefined> {
   const text = attempt(() => readFileSync(kubeconfig, "utf8")) ?? "";
   const [, host, port] = serverLine.exec(text) ?? [];
   const listed = serversComment.exec(text)?.[1]?.split(" ");
   const isPlain = text.match(/\b(server|tls-server-name|proxy-url):/g)?.length === (listed === undefined ? 1 : 2);
-  if (host === undefined || !isPlain) return Promise.resolve([]);
+  if (host === undefined || !isPlain || listed?.join() === host) return Promise.resolve(undefined);
   const key = JSON.stringify([host, port, listed]);
-  const flags =
-    (isStale ? undefined : probed.get(key)) ??
-    (listed === undefined ? probeName(host, Number(port)) : probeListed(host, Number(port), listed));
-  probed.set(key, flags);
-  return flags;
+  const known = isStale && !probing.has(key) ? undefined : probed.get(key);
+  if (known !== undefined) return known;
+  probing.add(key);
+  const probe = listed === undefined ? probeName(host, Number(port)) : probeListed(host, Number(port), listed);
+  const server = probe.finally(() => probing.delete(key));
+  probed.set(key, server);
+  return server;
 }
 
 /** The address in a kubeconfig for the internal name of the API; undefined for other kubeconfigs. */
@@ -41,30 +51,24 @@ export const internalServerOf = (kubeconfig: string): string | undefined =>
 export const withServers = (kubeconfig: string, servers: readonly string[]): string =>
   `# API servers: ${servers.join(" ")}\n${kubeconfig.replace(serversComment, "")}`;
 
-/** A kubeconfig as it takes effect with the result of `answeringServerFlags`, to compare it with others. */
-export const withChosenServer = (kubeconfig: string, [, server]: readonly string[]): string =>
-  kubeconfig
-    .replace(serversComment, "")
-    .replace(serverLine, (line) => line.replace(/https:.*/, (own) => server ?? own))
-    .trim();
-
-async function probeName(name: string, port: number): Promise<string[]> {
+async function probeName(name: string, port: number): Promise<ApiServer | undefined> {
   const found = await dns.lookup(name, { all: true, family: 4 }).catch(() => []);
-  if (found.length < 2) return [];
+  if (found.length < 2) return undefined;
   const answers = await Promise.all(found.map(({ address }) => accepts(address, port)));
   const chosen = found[answers.indexOf(true)];
-  return chosen === undefined || !answers.includes(false) ? [] : serverFlags(chosen.address, port, name);
+  return chosen === undefined || !answers.includes(false) ? undefined : serverAt(chosen.address, port, name);
 }
 
-async function probeListed(own: string, port: number, listed: readonly string[]): Promise<string[]> {
+async function probeListed(own: string, port: number, listed: readonly string[]): Promise<ApiServer | undefined> {
   for (const address of listed.toSorted((a, b) => Number(b === own) - Number(a === own)))
-    if (await accepts(address, port)) return serverFlags(address, port, internalApiName);
-  return [];
+    if (await accepts(address, port)) return serverAt(address, port, internalApiName);
+  return undefined;
 }
 
-function serverFlags(address: string, port: number, name: string): string[] {
-  return ["--server", `https://${address}:${port}`, "--tls-server-name", name];
-}
+const serverAt = (address: string, port: number, name: string): ApiServer => ({
+  url: `https://${address}:${port}`,
+  name,
+});
 
 async function accepts(host: string, port: number): Promise<boolean> {
   const socket = connect({ host, port });

@@ -36,6 +36,29 @@ export async function mapLimited<Item, Result>(
   return results;
 }
 
+/** Lets a number of tasks run at once, and the others in their order. */
+export class Slots {
+  #free: number;
+  readonly #waiting = new Set<() => void>();
+
+  constructor(count: number) {
+    this.#free = count;
+  }
+
+  async run<Result>(work: () => Promise<Result>): Promise<Result> {
+    if (this.#free > 0) this.#free--;
+    else await new Promise<void>((resolve) => this.#waiting.add(resolve));
+    try {
+      return await work();
+    } finally {
+      const [next] = this.#waiting;
+      if (next === undefined) this.#free++;
+      else this.#waiting.delete(next);
+      next?.();
+    }
+  }
+}
+
 /** Repeats an observation with pauses until the work has ended. Its errors are ignored: the work reports its own. */
 export async function repeatDuring<Result>(
   work: () => Promise<Result>,

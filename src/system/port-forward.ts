@@ -1,24 +1,23 @@
 import { withoutKubeconfig } from "../plan/util/index.ts";
-import type { KubectlClient } from "./kubectl.ts";
+import type { Forward } from "./kube-api/forward.ts";
+import type { KubectlProgram } from "./kubectl-program.ts";
 
-/** A local port that leads to a pod, or to one of a Service, through the API server and the kubelet, so that no NetworkPolicy has to allow it. */
-export interface Forward extends Disposable {
-  readonly port: number;
-  hasEnded(): boolean;
-}
+export type ForwardTarget = { readonly namespace: string; readonly port: number } & (
+  { readonly service: string } | { readonly pod: string }
+);
 
 const connectSeconds = 15;
 
 /**
+ * Forwards a port with kubectl, which carries all connections of a browser on one of its own.
+ *
  * @param localPort on loopback. @default any free one
  * @param signal ends the forward, and with it all its connections
  * @throws with kubectl's message
  */
-export function forwardPort(
-  kubectl: KubectlClient,
-  target: { readonly namespace: string; readonly port: number } & (
-    { readonly service: string } | { readonly pod: string }
-  ),
+export function forwardWithKubectl(
+  kubectl: KubectlProgram,
+  target: ForwardTarget,
   localPort?: number,
   signal?: AbortSignal,
 ): Promise<Forward> {

@@ -30,6 +30,9 @@ const interruption = new AbortController();
 // Every child process and pause listens to it, and Node 20 warns of more than ten listeners.
 setMaxListeners(0, interruption.signal);
 
+/** Aborted after Ctrl-C. */
+export const interrupted: AbortSignal = interruption.signal;
+
 /** Kills all child processes and cancels further work. */
 export function interrupt(): void {
   interruption.abort();
@@ -40,19 +43,18 @@ export function refuseIfInterrupted(): void {
   if (interruption.signal.aborted) throw new Interrupted();
 }
 
-/** Waits, or throws Interrupted immediately on Ctrl-C. */
-export function pause(milliseconds: number): Promise<void> {
+/** Waits, or throws Interrupted immediately on Ctrl-C. @param wake ends the wait early */
+export function pause(milliseconds: number, wake?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
-    const stop = () => {
+    const end = () => {
       clearTimeout(timer);
-      reject(new Interrupted());
+      for (const signal of [interrupted, wake]) signal?.removeEventListener("abort", end);
+      if (interrupted.aborted) reject(new Interrupted());
+      else resolve();
     };
-    const timer = setTimeout(() => {
-      interruption.signal.removeEventListener("abort", stop);
-      resolve();
-    }, milliseconds);
-    if (interruption.signal.aborted) stop();
-    else interruption.signal.addEventListener("abort", stop, { once: true });
+    const timer = setTimeout(end, milliseconds);
+    if (interrupted.aborted || wake?.aborted === true) end();
+    else for (const signal of [interrupted, wake]) signal?.addEventListener("abort", end);
   });
 }
 

@@ -6,7 +6,7 @@ import { notedOwner } from "../../src/config/owner-note.ts";
 import { packageRoot } from "../../src/system/paths.ts";
 import { runProcess } from "../../src/system/process.ts";
 import { runGit } from "../../src/system/run.ts";
-import { fakeKubectl } from "../support/served-programs.ts";
+import { fakeKubectl } from "../support/fake-api/cluster.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
 import { runCommand } from "../support/commands/run-command.ts";
 

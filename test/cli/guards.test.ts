@@ -13,7 +13,7 @@ import { readTarget } from "../../src/engine/targets.ts";
 import { desired, object } from "../support/engine-objects.ts";
 import { failureOf } from "../support/failure.ts";
 import { FakeCluster } from "../support/fake-kubectl.ts";
-import { fakeKubectl } from "../support/served-programs.ts";
+import { fakeKubectl } from "../support/fake-api/cluster.ts";
 import type { StoredObject } from "../support/stored-cluster.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
 

@@ -1,17 +1,19 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
+import { type ApiAnswer, lineOf, ok, refuse } from "../support/fake-api/requests.ts";
+import { serveApi } from "../support/fake-api/server.ts";
 import { fakeProgram } from "../support/fake-program.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
 import { runCommand } from "../support/commands/run-command.ts";
 
 const [recorded, other] = ["11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"];
 const withId = `format: 2\nid: ${recorded}\n`;
-const has = (uid: string) => `echo '{"metadata": {"uid": "${uid}"}}'`;
+const has = (uid: string) => ok({ metadata: { uid } });
 
-/** A stack with this record, whose cluster runs `identity` when it is asked for its ID. */
-function stackWith(record: string, identity: string) {
+/** A stack with this record, whose cluster answers with `identity` when it is asked for its ID. */
+async function stackWith(record: string, identity: ApiAnswer) {
   const directory = temporaryDirectory();
   const at = (name: string) => join(directory, name);
   const config = {
@@ -24,14 +26,14 @@ function stackWith(record: string, identity: string) {
   writeFileSync(at("cluster.shop.yaml"), record);
   writeFileSync(at("calls"), "");
   fakeProgram("pulumi", `echo pulumi >>${at("calls")}; exit 1`);
-  fakeProgram(
-    "kubectl",
-    `case "$*" in
-  *"config view"*) echo '{}';;
-  *"--raw /api/v1/namespaces/kube-system "*) ${identity};;
-  *"--raw /version"*) echo '{"gitVersion": "v1.36.2"}';;
-  *) echo "$*" >>${at("calls")}; echo "Error from server (Forbidden): asked" >&2; exit 1;;
-esac`,
+  await serveApi(
+    (request) => {
+      if (request.path === "/api/v1/namespaces/kube-system") return identity;
+      if (request.path === "/version") return ok({ gitVersion: "v1.36.2" });
+      appendFileSync(at("calls"), `${lineOf(request)}\n`);
+      return refuse("Forbidden", "asked");
+    },
+    (args) => void (args[0] === "config" || appendFileSync(at("calls"), `${args.join(" ")}\n`)),
   );
   const run = async (line: string) => {
     const words = [...line.split(" "), "--stack", "shop", "--config-file", at("stack.yaml")];
@@ -57,7 +59,7 @@ test.each([
   ],
   ...["handover flux", "handover quorum"],
 ])("%s stops before any other request if the context is of another cluster", async (line) => {
-  const { run, read } = stackWith(withId, has(other));
+  const { run, read } = await stackWith(withId, has(other));
   expect(await run(line)).toContain(
     `cluster.shop.yaml has id ${recorded}, but the cluster of context "default" has ${other}, so nothing was changed`,
   );
@@ -67,20 +69,15 @@ test.each([
 test.each([
   ["the recorded cluster", withId, has(recorded), ""],
   ["a record of format 1, which has no ID", "format: 1\n", has(other), ""],
-  [
-    "an account that cannot read the ID",
-    withId,
-    "echo 'Error from server (Forbidden)' >&2; exit 1",
-    "of cluster.shop.yaml is not checked",
-  ],
+  ["an account that cannot read the ID", withId, refuse("Forbidden"), "of cluster.shop.yaml is not checked"],
 ])("a command continues with %s", async (_title, record, identity, warning) => {
-  const output = await stackWith(record, identity).run("job run nightly");
+  const output = await (await stackWith(record, identity)).run("job run nightly");
   expect(output).not.toContain("nothing was changed");
   expect(output).toContain(warning);
 });
 
 test("inspect records a cluster that was created again, without the facts of the old one", async () => {
-  const { run, read } = stackWith(`${withId}nodes: 9\n`, has(other));
+  const { run, read } = await stackWith(`${withId}nodes: 9\n`, has(other));
   expect(await run("inspect")).toContain("this is another cluster than the recorded one");
   expect(read("cluster.shop.yaml")).toContain(`format: 3\nid: ${other}\n`);
   expect(read("cluster.shop.yaml")).not.toContain("nodes");

@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
+import { ok } from "../support/fake-api/requests.ts";
 import { installedCopy } from "../support/installed-copy.ts";
-import { fakeKubectl } from "../support/served-programs.ts";
-import { json, type StoredObject } from "../support/stored-cluster.ts";
+import { fakeKubectl } from "../support/fake-api/cluster.ts";
+import type { StoredObject } from "../support/stored-cluster.ts";
 
 const runInClone = installedCopy();
 const pool = "preview-shop-1";
@@ -31,7 +32,7 @@ async function run(line: string, changes: object = {}, code = 0): Promise<string
   return result.text;
 }
 
-async function preparedCluster(): ReturnType<typeof fakeKubectl> {
+async function preparedCluster(): Promise<Omit<Awaited<ReturnType<typeof fakeKubectl>>, "path">> {
   const { cluster, writes } = await fakeKubectl();
   const put = cluster.put.bind(cluster);
   const withToken = (object: StoredObject): StoredObject =>
@@ -93,10 +94,7 @@ test.each([
   [create, { ephemeral: true, namespaces: {} }, "set it to { namespaces: 3 }"],
   [create, { monitoring: { alertmanager: { unattended: true } } }, "each stack gets only one"],
 ])("%s is refused, case %#", async (line, changes, message) => {
-  const { cluster, writes } = await fakeKubectl();
-  const kubectl = cluster.kubectl.bind(cluster);
-  const isDiscovery = (word: string): boolean => /^\/api.*\/v\d$/.test(word);
-  cluster.kubectl = (args, input) => (args.some(isDiscovery) ? json({}) : kubectl(args, input));
+  const { writes } = await fakeKubectl(({ path }) => (/^\/api.*\/v\d$/.test(path) ? ok({}) : undefined));
   expect(await run(line, changes, 1)).toContain(message);
   expect(writes).toEqual([]);
 });

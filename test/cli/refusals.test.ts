@@ -1,13 +1,14 @@
 import { generateKeyPairSync } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test, vi } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import { merge } from "../../src/plan/objects/index.ts";
+import { type ApiHandler, refuse } from "../support/fake-api/requests.ts";
 import { object } from "../support/engine-objects.ts";
 import { fakePulumi } from "../support/fake-program.ts";
 import { FakeRegistry } from "../support/fake-registry.ts";
 import { type CommandRun, installedCopy } from "../support/installed-copy.ts";
-import { fakeKubectl } from "../support/served-programs.ts";
+import { fakeKubectl } from "../support/fake-api/cluster.ts";
 import type { StoredCluster, StoredObject } from "../support/stored-cluster.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
 
@@ -37,6 +38,7 @@ interface Refusal {
   readonly of: string;
   readonly change?: object;
   readonly arrange?: (cluster: StoredCluster) => void;
+  readonly intercept?: ApiHandler;
   readonly says: string;
 }
 
@@ -60,13 +62,10 @@ const refusals: readonly Refusal[] = [
   {
     of: "an immutable field of a workload with data",
     change: { services: { db: { podManagement: "OrderedReady" } } },
-    arrange: (cluster) => {
-      const respond = cluster.kubectl.bind(cluster);
-      const text = 'The StatefulSet "db" is invalid: spec.podManagementPolicy: field is immutable\n';
-      vi.spyOn(cluster, "kubectl").mockImplementation((args, input) =>
-        args.includes("--dry-run=server") && input.includes("OrderedReady") ? { code: 1, text } : respond(args, input),
-      );
-    },
+    intercept: ({ dryRun, body }) =>
+      dryRun && JSON.stringify(body).includes("OrderedReady")
+        ? refuse("Invalid", 'StatefulSet.apps "db" is invalid: spec.podManagementPolicy: field is immutable', "db")
+        : undefined,
     says: "is immutable; delete it without its claims (kubectl delete statefulset db -n apps --cascade=orphan)",
   },
   {
@@ -124,8 +123,8 @@ function up(engine: string, change: unknown): Promise<CommandRun> {
 let deployed: readonly StoredObject[] | undefined;
 
 describe.each(["direct", "cli"])("up with the engine %s", (engine) => {
-  test.each(refusals)("refuses $of, and changes nothing", async ({ change = {}, arrange, says }) => {
-    const { cluster } = await fakeKubectl();
+  test.each(refusals)("refuses $of, and changes nothing", async ({ change = {}, arrange, intercept, says }) => {
+    const { cluster } = await fakeKubectl(intercept);
     if (deployed === undefined) expect((await up("direct", {})).text).toContain("release 1 is deployed");
     cluster.put(...(deployed ??= cluster.objects));
     const started = join(temporaryDirectory(), "started");

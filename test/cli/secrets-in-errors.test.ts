@@ -15,6 +15,8 @@ import { KubectlClient } from "../../src/system/kubectl.ts";
 import { readPulumiState } from "../../src/engine/pulumi-cli/pulumi-state.ts";
 import { dockerCredentials } from "../../src/oci/credentials.ts";
 import { readStack } from "../../src/engine/stack-file/read-stack.ts";
+import { fakeClient } from "../support/fake-api/client.ts";
+import { ok } from "../support/fake-api/requests.ts";
 import { fakeProgram } from "../support/fake-program.ts";
 import { temporaryDirectory, temporaryWorkspace } from "../support/temporary-files.ts";
 
@@ -82,13 +84,24 @@ const readers: Record<string, { readonly text: string; readonly read: (text: str
       throw new Error(JSON.stringify(readManifests("quorum:manifests.a", [{ path: "a.yaml", text }], "apps").problems));
     },
   },
-  "an object as kubectl gives it": {
+  "an object as the API server gives it": {
     text: kubeSecret,
-    read: (text) => getOne({ call: async () => text }, "secret", "apps", "a"),
+    read: (text) =>
+      getOne(
+        fakeClient(() => ok(text)),
+        "secrets",
+        "apps",
+        "a",
+      ),
   },
-  "objects as kubectl gives them": {
+  "objects as the API server gives them": {
     text: kubeSecret,
-    read: (text) => getMany({ call: async () => text }, "secrets", "apps"),
+    read: (text) =>
+      getMany(
+        fakeClient(() => ok(text)),
+        "secrets",
+        "apps",
+      ),
   },
   "a Pulumi state": {
     text: JSON.stringify({ deployment: { resources: [{ urn: "a", outputs: { password: secret } }] } }, null, 2),
@@ -168,7 +181,7 @@ const brokenKubeconfig = `cat >&2 <<'END'
 error: error loading config file "/k": yaml: unknown anchor '${secret}' referenced
 END
 exit 1`;
-const askedFor = { apiVersion: "v1", kind: "secrets", name: "a" };
+const askedFor = { apiVersion: "v1", kind: "Secret", name: "a" };
 
 test.each<[string, string, (program: string) => unknown]>([
   [
@@ -181,19 +194,24 @@ test.each<[string, string, (program: string) => unknown]>([
     },
   ],
   [
-    "an object that kubectl returns to the program",
-    `echo '{"data": {"password": "${secret}"}'`,
-    (path) => readObject(new KubectlClient({ path, access: {} }), askedFor, "apps"),
+    "an object that the API server returns to the program",
+    "",
+    () =>
+      readObject(
+        fakeClient(() => ok(`{"data": {"password": "${secret}"}`)),
+        askedFor,
+        "apps",
+      ),
   ],
   [
     "a kubeconfig that kubectl cannot read, in the program",
     brokenKubeconfig,
-    (path) => readObject(new KubectlClient({ path, access: {} }), askedFor, "apps"),
+    (path) => readObject(new KubectlClient({ path, access: { context: "a" } }), askedFor, "apps"),
   ],
   [
     "the same kubeconfig in the engine",
     brokenKubeconfig,
-    (path) => new Kubectl({ path, access: { context: "a" }, cacheDir: temporaryDirectory() }).call(["get", "pods"]),
+    (path) => new Kubectl({ path, access: { context: "a" }, cacheDir: temporaryDirectory() }).list("pods"),
   ],
 ])("%s is not shown either", async (_title, script, read) => {
   const path = fakeProgram("docker-credential-broken", script);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { fakeProgram } from "../support/fake-program.ts";
 import { installedCopy } from "../support/installed-copy.ts";
-import { fakeKubectl } from "../support/served-programs.ts";
+import { fakeKubectl } from "../support/fake-api/cluster.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
 
 const runInClone = installedCopy();

@@ -1,9 +1,10 @@
 import { createHash } from "node:crypto";
 import { readdirSync, writeFileSync } from "node:fs";
 import { expect, test, vi } from "vitest";
-import type { Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
 import { fetchArchive } from "../../src/operations/backup/etcd-backup.ts";
 import { loadStack } from "../../src/engine/stack-file/load-stack.ts";
+import { fakeClient } from "../support/fake-api/client.ts";
+import { items, ok } from "../support/fake-api/requests.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
 
 test("backup fetch keeps no archive that differs from the stored one", async () => {
@@ -11,13 +12,9 @@ test("backup fetch keeps no archive that differs from the stored one", async () 
   const pod = { metadata: { name: "p" }, status: { containerStatuses: [{ state: { running: {} } }] } };
   const cronJob = { metadata: {}, spec: { jobTemplate: { spec: { template: { spec: { containers: [] } } } } } };
   const fetch = (content: string, to: string) => {
-    const kubectl = {
-      call: ([, kind]: string[]) => Promise.resolve(JSON.stringify(kind === "pods" ? { items: [pod] } : cronJob)),
-      save: (args: string[], file: string) =>
-        Promise.resolve(
-          writeFileSync(file, args.includes("a.tar") ? content : JSON.stringify({ archive: { sha256 } })),
-        ),
-    } as unknown as Kubectl;
+    const kubectl = fakeClient(({ resource }) => ({ pods: items([pod]), cronjobs: ok(cronJob) })[resource]);
+    kubectl.program.save = (args, file) =>
+      Promise.resolve(writeFileSync(file, args.includes("a.tar") ? content : JSON.stringify({ archive: { sha256 } })));
     return fetchArchive(
       { config: loadStack("prod"), kubectl, options: { timeoutSeconds: 1, json: false } },
       "a.tar",

@@ -11,7 +11,8 @@ import { object } from "../support/engine-objects.ts";
 import { fakeProgram, fakePulumi } from "../support/fake-program.ts";
 import { FakeRegistry } from "../support/fake-registry.ts";
 import { type CommandRun, installedCopy, projectText } from "../support/installed-copy.ts";
-import { fakeKubectl, fakeSsh } from "../support/served-programs.ts";
+import { fakeKubectl } from "../support/fake-api/cluster.ts";
+import { fakeSsh } from "../support/served-programs.ts";
 import type { StoredCluster, StoredObject } from "../support/stored-cluster.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
 import { staging, tenantRecord } from "../support/tenant-files.ts";
@@ -84,7 +85,7 @@ async function succeed(...args: Parameters<typeof run>): Promise<string> {
 /** The cluster after the first stack's `up`, which runs only once. */
 let deployed: readonly StoredObject[] | undefined;
 
-async function withFirstStack(): ReturnType<typeof fakeKubectl> {
+async function withFirstStack(): Promise<Omit<Awaited<ReturnType<typeof fakeKubectl>>, "path">> {
   const { cluster, writes } = await fakeKubectl();
   if (deployed === undefined) await succeed(first, "up --stack STACK");
   cluster.put(...(deployed ??= cluster.objects));
@@ -327,7 +328,11 @@ test.each([true, false])("down keeps its namespace with another stack's claim (r
 });
 
 test("a tenant with another's namespace builds nothing, and does not reach its images in the cluster's registry", async () => {
-  const [{ cluster, writes }] = await Promise.all([fakeKubectl(), fakeSsh()]);
+  const paths: string[] = [];
+  const [{ cluster, writes }] = await Promise.all([
+    fakeKubectl(({ path, query }) => void paths.push(`${path}?${query.toString()}`)),
+    fakeSsh(),
+  ]);
   const built = join(temporaryDirectory(), "built");
   fakeProgram("ssh-keygen", "");
   fakeProgram("docker", `[ "$*" = "context inspect" ] || touch ${built}; exit 1`);
@@ -354,10 +359,9 @@ test("a tenant with another's namespace builds nothing, and does not reach its i
     "cluster.forum.yaml": tenantRecord(cluster),
     "app/Dockerfile": "FROM scratch\nUSER 10001\n",
   };
-  writes.length = 0;
-  const requests = vi.spyOn(cluster, "kubectl");
+  writes.length = paths.length = 0;
   const { text } = await runInClone("up --stack forum", files);
   expect(text).toContain("is not deployed in the namespace staging");
-  expect(requests.mock.calls.filter(([args]) => args.join(" ").includes("built-images"))).toEqual([]);
+  expect(paths.filter((path) => path.includes("built-images"))).toEqual([]);
   expect([writes, existsSync(built)]).toEqual([[], false]);
 });

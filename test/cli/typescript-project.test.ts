@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { fakeProgram } from "../support/fake-program.ts";
 import { type CommandRun, installedCopy } from "../support/installed-copy.ts";
-import { fakeKubectl } from "../support/served-programs.ts";
+import { fakeKubectl } from "../support/fake-api/cluster.ts";
 
 const runInClone = installedCopy();
 const sdk = (name: string) =>

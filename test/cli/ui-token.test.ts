@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { tokenMinutes, uiToken } from "../../src/cli/ui-token.ts";
+import { fakeClient } from "../support/fake-api/client.ts";
+import { lineOf, ok } from "../support/fake-api/requests.ts";
 
 describe("a token's lifetime", () => {
   it.each([
@@ -33,17 +35,15 @@ describe("a token for the UI", () => {
   const enabled = (value: boolean) => ({ headlamp: { enabled: value } });
 
   it("is requested from the cluster, for the read-only ServiceAccount", async () => {
-    const calls: string[] = [];
-    const kubectl = {
-      call: (args: readonly string[]) => {
-        calls.push(args.join(" "));
-        return Promise.resolve(args[0] === "get" ? "serviceaccount/headlamp-viewer\n" : "token\n");
-      },
-    };
+    const requests: unknown[] = [];
+    const kubectl = fakeClient((request) => {
+      requests.push([lineOf(request), request.subresource, request.body["spec"]]);
+      return ok(request.verb === "get" ? {} : { status: { token: "token" } });
+    });
     expect(await uiToken(kubectl, { ui: enabled(true), namespaces, skipped: [] }, 60)).toBe("token");
-    expect(calls).toEqual([
-      "get sa headlamp-viewer -n look --ignore-not-found -o name",
-      "create token headlamp-viewer -n look --duration=60m",
+    expect(requests).toEqual([
+      ["get serviceaccounts look/headlamp-viewer", undefined, undefined],
+      ["create serviceaccounts look/headlamp-viewer", "token", { expirationSeconds: 3600 }],
     ]);
   });
 
@@ -56,7 +56,7 @@ describe("a token for the UI", () => {
     ],
     [true, [], "ServiceAccount look/headlamp-viewer does not exist yet; create it with npx quorum up"],
   ])("requires a deployed UI (%s, %j)", async (on, skipped, message) => {
-    const kubectl = { call: () => Promise.resolve("") };
+    const kubectl = fakeClient();
     await expect(uiToken(kubectl, { ui: enabled(on), namespaces, skipped }, 60)).rejects.toThrow(message);
   });
 });

@@ -2,7 +2,7 @@ import { expect, test, vi } from "vitest";
 import { parse } from "yaml";
 import { blocksIn } from "../support/code-blocks.ts";
 import { installedCopy } from "../support/installed-copy.ts";
-import { fakeKubectl } from "../support/served-programs.ts";
+import { fakeKubectl } from "../support/fake-api/cluster.ts";
 
 vi.setConfig({ testTimeout: 240_000 });
 const runInClone = installedCopy();

@@ -7,6 +7,8 @@ import { render } from "../../src/cli/commands/render.ts";
 import { workspace } from "../../src/engine/stack-file/load-stack.ts";
 import { readImages } from "../../src/import/images/read-images.ts";
 import { Repository } from "../../src/oci/repository.ts";
+import { items } from "../support/fake-api/requests.ts";
+import { serveApi } from "../support/fake-api/server.ts";
 import { fakeProgram } from "../support/fake-program.ts";
 import { FakeRegistry } from "../support/fake-registry.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
@@ -86,7 +88,7 @@ async function imported(
   directory: string,
   images: Case["images"] = {},
 ): Promise<{ said: string; objects: Rendered[] }> {
-  fakeProgram("kubectl", `[[ "$*" == *"get nodes"* ]] && echo '${JSON.stringify({ items: [node] })}'`);
+  await serveApi(({ resource }) => (resource === "nodes" ? items([node]) : undefined));
   fakeProgram("docker", "exit 1");
   const cache = temporaryDirectory();
   registry.manifests.clear();

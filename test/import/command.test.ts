@@ -11,6 +11,8 @@ import { keepOutOfBuilds } from "../../src/import/stack/ignore-files.ts";
 import { Repository } from "../../src/oci/repository.ts";
 import { imageReference } from "../../src/plan/images/index.ts";
 import { failureOf } from "../support/failure.ts";
+import { type ApiRequest, notFound, ok, refuse } from "../support/fake-api/requests.ts";
+import { serveApi } from "../support/fake-api/server.ts";
 import { fakeProgram } from "../support/fake-program.ts";
 import { FakeRegistry } from "../support/fake-registry.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
@@ -277,7 +279,9 @@ it("writes manifests into a stack with its own local cluster", async () => {
 });
 
 it("gets its own namespaces if other stacks use the default ones", async () => {
-  fakeProgram("kubectl", '[[ "$*" == "--context kind-x get namespaces apps monitoring"* ]] && echo namespace/apps');
+  // If it answered more, the command would write a cluster record into this checkout.
+  const answers = (request: ApiRequest) => ({ apps: ok({}), monitoring: notFound(request) })[request.name ?? ""];
+  await serveApi((request) => answers(request) ?? refuse("InternalError"));
   await newStack([stack, ...cluster]);
   expect(written()["quorum:namespaces"]).toEqual({ apps: stack, monitoring: `${stack}-monitoring` });
 });

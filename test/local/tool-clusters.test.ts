@@ -6,6 +6,8 @@ import { ImageProvider } from "../../src/engine/images/image.ts";
 import { type KubeconfigView, loadImage, pullsFrom, toolCluster } from "../../src/local/tool-clusters.ts";
 import { registration } from "../support/engine-objects.ts";
 import { failureOf } from "../support/failure.ts";
+import { items, readFrom } from "../support/fake-api/requests.ts";
+import { serveApi } from "../support/fake-api/server.ts";
 import { fakeProgram } from "../support/fake-program.ts";
 import { temporaryWorkspace } from "../support/temporary-files.ts";
 
@@ -37,13 +39,18 @@ const tools: Record<string, [program: string, accepts: string]> = {
   dev: ["minikube", '[ "$1 $2" = "image load" ] && [ "$4 $5" = "--profile dev" ] && [ $# = 5 ] && echo "$3"'],
 };
 
+const serveNode = (status: object) =>
+  serveApi(({ resource }) =>
+    resource === "nodes" ? items([{ metadata: { name: "a", uid: "1" }, status }]) : undefined,
+  );
+
 test("the tool that runs a cluster is detected", () => {
   const named = ["kind-shop", "k3d-a-b", "docker-desktop", "dev", "work"].map((name) => toolCluster(name, view)?.tool);
   expect(named).toEqual(["kind", "k3d", "Docker Desktop", "minikube", undefined]);
 });
 
 test("an import that fails on a node is an error, although k3d exits with 0", async () => {
-  fakeProgram("kubectl", "true");
+  await serveNode({});
   fakeProgram(
     "k3d",
     `echo "ERRO[0001] failed to import images in node 'k3d-a-b-server-0'" >&2; echo "INFO[0002] done" >&2`,
@@ -56,12 +63,12 @@ test("an import that fails on a node is an error, although k3d exits with 0", as
 describe.each([...Object.keys(tools), "docker-desktop", "orbstack", "colima-work", "rancher-desktop"])(
   "an image for %s",
   (context) => {
-    const prepare = (nodeImages = "") => {
+    const prepare = async () => {
       const workspace = temporaryWorkspace({ "app/Dockerfile": "FROM scratch\n", "app/main.ts": "1" });
       const file = (name: string) => join(workspace.stateDir, name);
       const [program, accepts] = tools[context] ?? ["none", "exit 9"];
       fakeProgram(program, `{ ${accepts} ; } >>${file("loaded")} || exit 9`);
-      fakeProgram("kubectl", `echo "${nodeImages}"`);
+      await serveNode({});
       fakeProgram(
         "docker",
         `case "$1 $2" in "image inspect") grep -q "$3" ${file("built")} 2>/dev/null;; "build --tag") echo "$5" >>${file("built")};; buildx*) exit 1;; *) exit 9;; esac`,
@@ -84,7 +91,7 @@ describe.each([...Object.keys(tools), "docker-desktop", "orbstack", "colima-work
     };
 
     test("is built once, loaded with the tool's own command, and tagged by content", async () => {
-      const { made, read } = prepare();
+      const { made, read } = await prepare();
       const before = (await made(true)).outputs["repoDigest"];
       expect([read("built"), read("loaded")]).toEqual([[], []]);
       const { outputs } = await made(false);
@@ -99,9 +106,9 @@ describe.each([...Object.keys(tools), "docker-desktop", "orbstack", "colima-work
     });
 
     test("is not loaded again if the nodes have it", async () => {
-      const { made, read } = prepare();
+      const { made, read } = await prepare();
       const image = String((await made(true)).outputs["repoDigest"]);
-      fakeProgram("kubectl", `echo "registry.k8s.io/pause:3.10 ${image} "`);
+      await serveNode({ images: [{ names: ["registry.k8s.io/pause:3.10"] }, { names: [image] }] });
       await made(false);
       expect(read("loaded")).toEqual([]);
     });
@@ -109,7 +116,7 @@ describe.each([...Object.keys(tools), "docker-desktop", "orbstack", "colima-work
 );
 
 test("Colima with containerd cannot run Docker's images, and says so", async () => {
-  fakeProgram("kubectl", "echo containerd://2.1.4");
+  await serveNode({ nodeInfo: { containerRuntimeVersion: "containerd://2.1.4" } });
   expect(await failureOf(() => loadImage(cluster("colima"), "a:ctx"))).toContain("select Docker as its runtime");
 });
 
@@ -122,11 +129,9 @@ test("a tool's error about loading an image is reported", async () => {
 });
 
 test("a cluster reports which local registry its nodes pull from", async () => {
-  fakeProgram(
-    "kubectl",
-    `[ "$*" = "--context kind-shop get configmap local-registry-hosting --namespace kube-public --ignore-not-found --request-timeout=5s --output=jsonpath={.data.localRegistryHosting\\\\.v1}" ] || exit 9
-printf 'host: "localhost:5001"\\nhelp: "https://kind.sigs.k8s.io"\\n'`,
-  );
+  const data = { "localRegistryHosting.v1": 'host: "localhost:5001"\nhelp: "https://kind.sigs.k8s.io"\n' };
+  const hosting = { kind: "ConfigMap", metadata: { namespace: "kube-public", name: "local-registry-hosting" }, data };
+  await serveApi((request) => readFrom([hosting], request));
   const asked = ["localhost:5001", "localhost:500"].map((registry) => pullsFrom(cluster("kind-shop"), registry));
   expect(await Promise.all(asked)).toEqual([true, false]);
 });

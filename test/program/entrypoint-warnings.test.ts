@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { entrypointWithoutArguments, droppedEntrypoint } from "../../src/plan/images/index.ts";
 import { installedCopy } from "../support/installed-copy.ts";
-import { fakeKubectl } from "../support/served-programs.ts";
+import { fakeKubectl } from "../support/fake-api/cluster.ts";
 
 const runInClone = installedCopy();
 

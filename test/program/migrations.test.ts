@@ -7,7 +7,8 @@ const cluster = vi.hoisted(() => ({ objects: [] as object[] }));
 vi.mock("../../src/program/cluster/cluster-reads.ts", () => ({
   withCluster: (_cluster: unknown, use: (kubectl: object) => unknown) => use({ path: "kubectl", args: [] }),
   readObject: () => Promise.resolve(undefined),
-  readAll: (_kubectl: object, kinds: string) => Promise.resolve(kinds === "jobs,deployments" ? cluster.objects : []),
+  readAll: (_kubectl: object, kinds: readonly string[]) =>
+    Promise.resolve(String(kinds) === "jobs,deployments" ? cluster.objects : []),
 }));
 vi.mock("../../src/program/existing-mesh.ts", () => ({ checkExistingMesh: () => Promise.resolve() }));
 // Modules cached by an earlier test file would query another cluster.

@@ -3,10 +3,12 @@ import { beforeEach, expect, test, vi } from "vitest";
 import { encryptedOf } from "../../src/config/encrypted.ts";
 import { registryRuns } from "../../src/local/cluster-project.ts";
 import { preparePlainPulumi, selectLocalCluster } from "../../src/program/plain-pulumi.ts";
+import { items } from "../support/fake-api/requests.ts";
+import { serveApi } from "../support/fake-api/server.ts";
 import { failureOf } from "../support/failure.ts";
-import { fakeProgram } from "../support/fake-program.ts";
 import { temporaryWorkspace } from "../support/temporary-files.ts";
 import { FakeRegistry } from "../support/fake-registry.ts";
+import { json } from "../support/stored-cluster.ts";
 
 /** Plain `pulumi up`: no quorum command has prepared the stack. */
 const laptop = { uid: 1000, contexts: ["kind-shop", "work"] };
@@ -16,9 +18,12 @@ beforeEach(() => {
 });
 
 /** A fake kubectl for a laptop with a kind cluster, whose nodes cannot use a local registry. */
-function fakeKubectl(contexts: readonly string[]): void {
+async function fakeKubectl(contexts: readonly string[]): Promise<void> {
   const view = { "current-context": "work", contexts: contexts.map((name) => ({ name, context: { cluster: name } })) };
-  fakeProgram("kubectl", `case "$*" in *"config view"*) echo '${JSON.stringify(view)}';; *uid*) echo node-1;; esac`);
+  await serveApi(
+    ({ resource }) => (resource === "nodes" ? items([{ metadata: { uid: "node-1" } }]) : undefined),
+    () => json(view),
+  );
 }
 
 interface Given {
@@ -46,7 +51,7 @@ async function prepare({ file = "config: {}\n", values, others, project = "quoru
 const localHosts = { "quorum:controlPlane": { mode: "kubeadm", local: true } };
 
 test("a stack with local hosts deploys to the laptop's cluster, which needs no registry", async () => {
-  fakeKubectl(laptop.contexts);
+  await fakeKubectl(laptop.contexts);
   const registry = await FakeRegistry.start();
   const images = { registry: registry.host, mirror: "localhost:5000", builds: { app: { context: "app" } } };
   const { nodes, values } = await prepare({ values: { ...localHosts, "quorum:images": images, "aws:region": "007" } });
@@ -65,7 +70,7 @@ test("a stack with local hosts deploys to the laptop's cluster, which needs no r
 });
 
 test("without a cluster, preview shows the hosts and up explains what to start", async () => {
-  fakeKubectl([]);
+  await fakeKubectl([]);
   expect(await prepare({ values: localHosts, preview: true })).toEqual({
     nodes: undefined,
     values: { "quorum:controlPlane": JSON.stringify(localHosts["quorum:controlPlane"]) },

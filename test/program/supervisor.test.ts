@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { installedCopy } from "../support/installed-copy.ts";
-import { fakeKubectl, fakeSsh } from "../support/served-programs.ts";
+import { fakeKubectl } from "../support/fake-api/cluster.ts";
+import { fakeSsh } from "../support/served-programs.ts";
 import { broken, type StoredCluster } from "../support/stored-cluster.ts";
 import { FakeRegistry } from "../support/fake-registry.ts";
 
@@ -67,14 +68,18 @@ test("a policy that only the stack's name makes mandatory is a warning before ed
 });
 
 test("the user's code runs once, and only the claims of a StatefulSet that the program has dropped are detached", async () => {
-  const { writes } = await fakeKubectl();
+  const detached: unknown[] = [];
+  await fakeKubectl(({ verb, resource, name, body }) => {
+    if (verb === "patch" && resource === "statefulsets" && JSON.stringify(body).includes("Retain")) detached.push(name);
+    return undefined;
+  });
   const patches = { "StatefulSet apps/own": { metadata: { annotations: { team: "shop" } } } };
   const db = { ...web, kind: "StatefulSet", volumes: { data } };
   const first = await pulumi("up staging extend", { web, db }, { patches });
   expect(first).toMatchObject(succeeds("release 1 is deployed"));
   expect(first.text.match(/the user's code runs/g)).toHaveLength(1);
   expect(await pulumi("up staging extend", { web }, { patches })).toMatchObject(succeeds("release 2 is deployed"));
-  expect(writes.flatMap((call) => /patch statefulset (\w+).*Retain/.exec(call)?.[1] ?? [])).toEqual(["db"]);
+  expect(detached).toEqual(["db"]);
 });
 
 test("applies again what the direct engine has changed, and ends its inventory", async () => {

@@ -1,40 +1,19 @@
-import { listOf, mapOf } from "../../src/plan/util/index.ts";
-import { pluralOf, type Response, type StoredCluster, type StoredObject } from "./stored-cluster.ts";
+import { listOf, mapOf, valueAt } from "../../src/plan/util/index.ts";
+import { type ApiAnswer, type ApiRequest, forbidden, ok, rbacVerb } from "./fake-api/requests.ts";
+import type { StoredCluster, StoredObject } from "./stored-cluster.ts";
 
 interface Request {
   readonly verb: string;
   readonly resource: string;
+  readonly subresource?: string | undefined;
   readonly name?: string | undefined;
   readonly namespace?: string | undefined;
 }
 
-const verbs: Readonly<Record<string, string>> = { apply: "patch", replace: "update", rollout: "patch" };
-
-function resourceOf(type: string): string {
-  const word = type.replace(/\..*/, "").replace(/^pvc$/, "persistentvolumeclaims");
-  return /^[a-z]+s$/.test(word) ? word : pluralOf(word);
-}
-
-/** The requests of a call of kubectl. @param args from the verb on */
-function requestsOf(args: readonly string[], input: string): Request[] {
-  const [word = "", what = "", next = "-"] = args.filter((each) => each !== "restart");
-  const verb = verbs[word] ?? word;
-  if (what === "--raw")
-    return next.endsWith("/namespaces/kube-system") ? [{ verb, resource: "namespaces", name: "kube-system" }] : [];
-  if (input !== "") {
-    const given = JSON.parse(input) as StoredObject & { items?: StoredObject[] };
-    return (given.items ?? [given]).map(({ kind, metadata }) => ({ ...metadata, verb, resource: pluralOf(kind) }));
-  }
-  const namespace = args.find((_, index) => ["-n", "--namespace"].includes(args[index - 1] ?? ""));
-  const [types = "", name = next.startsWith("-") ? undefined : next] = what.split("/");
-  const own = verb === "get" && name === undefined ? "list" : verb;
-  const subresource = args.find((each) => each.startsWith("--subresource="))?.replace(/.*=/, "/") ?? "";
-  return types.split(",").map((type) => ({ verb: own, resource: resourceOf(type) + subresource, name, namespace }));
-}
-
 /** Evaluates the stored roles and bindings as RBAC does, but without API groups. */
 function isAllowed(objects: readonly StoredObject[], subject: string, request: Request): boolean {
-  const { verb, resource, name } = request;
+  const { verb, name } = request;
+  const resource = [request.resource, request.subresource?.replace(/\/.*/, "")].filter(Boolean).join("/");
   const namespace = resource === "namespaces" ? name : request.namespace;
   return objects
     .filter(({ subjects }) => listOf(subjects).some((each) => mapOf(each)["name"] === subject))
@@ -60,21 +39,20 @@ function isAllowed(objects: readonly StoredObject[], subject: string, request: R
     });
 }
 
-/** The answer of a cluster that refuses a call of kubectl to a ServiceAccount or a group; undefined if it allows the call. */
-export function refusal(
-  cluster: StoredCluster,
-  subject: string,
-  args: readonly string[],
-  input: string,
-): Response | undefined {
-  const start = args.findIndex((word) => /^(get|apply|create|replace|update|delete|patch|rollout)$/.test(word));
-  if (start === -1) return undefined;
-  const { objects } = cluster;
-  const denied = requestsOf(args.slice(start), input).find((request) => !isAllowed(objects, subject, request));
-  if (denied === undefined) return undefined;
-  // With another exit code, the text would go to standard error.
-  if (args.includes("can-i")) return { code: 0, text: "no\n" };
-  const { verb, resource, namespace = "" } = denied;
-  const text = `Error from server (Forbidden): ${resource} is forbidden: User "${subject}" cannot ${verb} resource "${resource}" in the namespace "${namespace}"\n`;
-  return { code: 1, text };
+/** The answer of a cluster that refuses a request to a ServiceAccount or a group, or reviews its access; undefined if it allows the request. */
+export function refusal(cluster: StoredCluster, subject: string, request: ApiRequest): ApiAnswer | undefined {
+  const { verb, resource, name, body } = request;
+  if (verb === "review")
+    return ok({
+      status: {
+        allowed: isAllowed(cluster.objects, subject, valueAt(body, ["spec", "resourceAttributes"]) as Request),
+      },
+    });
+  if (resource === "") return undefined;
+  const asked = {
+    ...request,
+    verb: rbacVerb(verb),
+    name: verb === "create" && request.subresource === undefined ? undefined : name,
+  };
+  return isAllowed(cluster.objects, subject, asked) ? undefined : forbidden(request, subject);
 }

@@ -1,11 +1,14 @@
 import type { ApplyOptions, Kubectl } from "../../src/engine/kubernetes/kubectl.ts";
 import { identityOf, keyOf, type KubeObject, type ObjectIdentity } from "../../src/engine/runtime/objects.ts";
+import { fakeClient } from "./fake-api/client.ts";
+import { type ApiHandler, type ApiRequest, isWrite, ok, readFrom } from "./fake-api/requests.ts";
 
 export interface Write {
-  readonly verb: "apply" | "replace" | "call";
+  readonly verb: "apply" | "replace" | "request";
   readonly options: Partial<ApplyOptions>;
   readonly objects: readonly KubeObject[];
-  readonly args?: readonly string[];
+  /** Any other write, such as a patch. */
+  readonly request?: ApiRequest;
 }
 
 /** A fake cluster with the given objects, which records writes and lets a test react to them. */
@@ -14,6 +17,8 @@ export class FakeCluster {
   readonly writes: Write[] = [];
   /** Simulates the API server and its controllers after a write. */
   onWrite: (write: Write) => void = () => undefined;
+  /** Answers the requests for single objects and lists instead, unless it returns undefined. */
+  intercept: ApiHandler = () => undefined;
 
   constructor(objects: readonly KubeObject[]) {
     this.put(...objects);
@@ -30,7 +35,12 @@ export class FakeCluster {
 
   /** The client that the engine gets. */
   get kubectl(): Kubectl {
-    return {
+    const client = fakeClient(async (request) => {
+      if (isWrite(request)) this.#write({ verb: "request", options: {}, objects: [], request });
+      const answer = (await this.intercept(request)) ?? readFrom(this.objects.values(), request);
+      return answer ?? (request.verb === "delete" ? ok({}) : undefined);
+    });
+    return Object.assign(client, {
       get: (asked: readonly ObjectIdentity[]) =>
         Promise.resolve(asked.flatMap((identity) => this.objects.get(keyOf(identity)) ?? [])),
       listByLabel: (_kinds: unknown, selector: string) =>
@@ -54,17 +64,6 @@ export class FakeCluster {
         while (asked.some((identity) => this.objects.has(keyOf(identity))))
           await new Promise((resolve) => setTimeout(resolve, 500));
       },
-      call: async (args: readonly string[]) => {
-        await Promise.resolve();
-        if (args[0] !== "get") this.#write({ verb: "call", options: {}, objects: [], args });
-        const kinds = (args[1] ?? "").split(",").map((resource) => resource.replace(/s(\..*)?$/, ""));
-        const namespace = args.includes("-n") ? args[args.indexOf("-n") + 1] : undefined;
-        const items = [...this.objects.values()].filter(
-          ({ kind, metadata }) =>
-            kinds.includes(kind.toLowerCase()) && (namespace ?? metadata.namespace) === metadata.namespace,
-        );
-        return JSON.stringify({ items });
-      },
-    } as unknown as Kubectl;
+    });
   }
 }

@@ -1,10 +1,12 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { onTestFinished } from "vitest";
+import { type ApiRequest, lineOf } from "./fake-api/requests.ts";
 import { fakeProgram } from "./fake-program.ts";
 import { FakeRegistry } from "./fake-registry.ts";
 import type { CommandRun, RunInClone } from "./installed-copy.ts";
-import { fakeKubectl, fakeSsh } from "./served-programs.ts";
+import { fakeKubectl } from "./fake-api/cluster.ts";
+import { fakeSsh } from "./served-programs.ts";
 import type { StoredCluster } from "./stored-cluster.ts";
 import { temporaryDirectory } from "./temporary-files.ts";
 
@@ -39,18 +41,21 @@ const stack = {
 };
 
 /** A simulated server that keeps its built images in its cluster. Those are valid images, with the base's files as their only layer. */
-export async function scannedServer(runInClone: RunInClone): Promise<ScannedServer> {
+export async function scannedServer(
+  runInClone: RunInClone,
+  intercept?: Parameters<typeof fakeKubectl>[0],
+): Promise<ScannedServer> {
   const [directory, registry] = [temporaryDirectory(), await FakeRegistry.start()];
   onTestFinished(() => registry.stop());
-  const [{ cluster }] = await Promise.all([fakeKubectl(), fakeSsh()]);
+  const toRegistry = (request: ApiRequest) =>
+    lineOf(request) === "portforward pods registry/built-images-0"
+      ? { port: Number(registry.host.split(":")[1]) }
+      : undefined;
+  const [{ cluster }] = await Promise.all([
+    fakeKubectl((request, stored) => intercept?.(request, stored) ?? toRegistry(request)),
+    fakeSsh(),
+  ]);
   fakeProgram("ssh-keygen", "");
-  fakeProgram(
-    "kubectl",
-    `case "$*" in *"port-forward -n registry pod/built-images-0 :5000"*)
-  echo "Forwarding from ${registry.host} -> 5000"; exec sleep 600;;
-esac
-PATH='${process.env["PATH"] ?? ""}' exec kubectl "$@"`,
-  );
   fakeProgram(
     "docker",
     `cd ${directory}

@@ -1,52 +1,53 @@
 import { once } from "node:events";
-import { type AddressInfo, createServer } from "node:net";
+import { type AddressInfo, createServer, type Socket } from "node:net";
 import { onTestFinished } from "vitest";
 import { type ServedProgram, servedPrograms } from "./commands/children.ts";
 import { fakeProgram } from "./fake-program.ts";
-import { type Response, StoredCluster } from "./stored-cluster.ts";
-import { temporaryDirectory } from "./temporary-files.ts";
+import type { Response } from "./stored-cluster.ts";
 
 /**
  * Replaces a program with a function of the test, until that ends. A command in the test's process calls the function directly. Other
  * callers get a shell script, as starting Node for each call would take most of their time.
+ *
+ * @returns its path
  */
-export async function serveProgram(name: string, readsInput: string, respond: ServedProgram["respond"]): Promise<void> {
+export async function serveProgram(
+  name: string,
+  readsInput: string,
+  respond: ServedProgram["respond"],
+): Promise<string> {
+  const sockets = new Set<Socket>();
   const server = createServer((socket) => {
     let request = "";
+    sockets.add(socket.once("close", () => sockets.delete(socket)));
     socket.setEncoding("utf8").on("error", () => undefined);
     socket.on("data", (text: string) => {
       const [count, input = "", ...args] = (request += text).split("\0");
       if (args.length <= Number(count)) return;
       const response = respond(args.slice(0, -1), input);
-      socket.end(`${response.code}\n${response.text}`);
+      socket.write(`${response.code}\n${response.text}`);
+      if (response.keepsRunning !== true) socket.end();
+      socket.once("close", () => response.onEnd?.());
     });
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  onTestFinished(() => void server.close());
+  onTestFinished(() => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  });
   const path = fakeProgram(
     name,
     `input=; case "$*" in *"${readsInput}"*) input=$(cat);; esac
 exec 3<>/dev/tcp/127.0.0.1/${(server.address() as AddressInfo).port}
 printf '%s\\0' "$#" "$input" "$@" >&3
 read -r code <&3
-cat <&3 >&$((code ? 2 : 1))
+((code)) || exec cat <&3
+cat <&3 >&2
 exit "$code"`,
   );
   servedPrograms.set(path, { readsInput, respond });
   onTestFinished(() => void servedPrograms.delete(path));
-}
-
-/** An empty cluster behind the kubectl of this test. `writes` has each call that changes it. */
-export async function fakeKubectl(): Promise<{ cluster: StoredCluster; writes: string[] }> {
-  const [cluster, writes] = [new StoredCluster(temporaryDirectory()), [] as string[]];
-  await serveProgram("kubectl", "-f -", (args, input) => {
-    const isRead = args.some((word) =>
-      ["get", "can-i", "config", "proxy", "port-forward", "logs", "--dry-run=server"].includes(word),
-    );
-    if (!isRead) writes.push(args.join(" "));
-    return cluster.kubectl(args, input);
-  });
-  return { cluster, writes };
+  return path;
 }
 
 const kubeconfig = JSON.stringify({

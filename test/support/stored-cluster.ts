@@ -1,5 +1,21 @@
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { releaseAnnotation, releasedAtAnnotation } from "../../src/plan/monitoring/index.ts";
+import { listOf, mapOf, valueAt } from "../../src/plan/util/index.ts";
+import {
+  type ApiAnswer,
+  type ApiRequest,
+  discover,
+  emptyAnswer,
+  type Kind,
+  merged,
+  notFound,
+  ok,
+  pluralOf,
+  readFrom,
+  refuse,
+  selects,
+} from "./fake-api/requests.ts";
 
 export interface StoredObject {
   readonly kind: string;
@@ -17,14 +33,14 @@ export interface StoredObject {
 export interface Response {
   readonly code: number;
   readonly text: string;
-  /** Whether the program then runs until it is killed. Only commands in the test's process see that. */
+  /** Whether the program then runs until it is killed. */
   readonly keepsRunning?: boolean;
+  readonly onEnd?: () => void;
 }
 
 /** A workload with this word in its specification never becomes ready, and such a Job fails. */
 export const broken = "never-ready";
 
-const verbs = /^(get|apply|create|replace|delete|patch|config|version|auth|proxy)$/;
 export const keyOf = ({ kind, metadata }: StoredObject): string => [kind, metadata.namespace, metadata.name].join("_");
 export const json = (value: unknown): Response => ({
   code: 0,
@@ -34,6 +50,8 @@ export const json = (value: unknown): Response => ({
 /** A cluster for whole commands: each object is a file in a directory, and is ready at once. */
 export class StoredCluster {
   readonly directory: string;
+  /** The kinds that it has besides the built-in ones, those of its objects and those that these define. */
+  readonly kinds: Kind[] = [];
 
   constructor(directory: string) {
     this.directory = directory;
@@ -65,55 +83,55 @@ export class StoredCluster {
     for (const object of [...objects, ...contained]) rmSync(join(this.directory, keyOf(object)), { force: true });
   }
 
-  /** @param input what `-f -` reads */
-  kubectl(all: readonly string[], input: string): Response {
-    const args = all.slice(all.findIndex((word) => verbs.test(word)));
-    const [verb = "", what = "", name = "-"] = args;
-    if (verb === "get" && name === "/version") return json({ major: "1", minor: "37", gitVersion: "v1.37.0" });
-    const [priorityClass] = this.#read(
-      (key) => what === "--raw" && key === name.replace(/.*\/priorityclasses\//, "PriorityClass__"),
-    );
-    if (verb === "get" && priorityClass !== undefined) return json(priorityClass);
-    if (verb === "proxy" || (verb === "get" && what === "--raw"))
-      return { code: 1, text: "Error from server (NotFound): the server could not find the requested resource\n" };
-    if (verb === "delete" && what === "--raw") {
-      const isAtPath = ({ kind, metadata }: StoredObject) => name.endsWith(`/${pluralOf(kind)}/${metadata.name}`);
-      this.remove(...this.objects.filter(isAtPath));
-      return json({});
+  readonly respond = (request: ApiRequest): ApiAnswer => {
+    const { verb, resource, name, body, dryRun } = request;
+    const stored = this.#read((key) => {
+      const [kind = "", , own] = key.split("_", 3);
+      return pluralOf(kind) === resource && (name === undefined || name.includes("_") || own === name);
+    });
+    const read = readFrom(stored, request) ?? discover(request, () => [...this.kinds, ...kindsOf(this.objects)]);
+    if (read !== undefined) return read;
+    if (!["create", "update", "apply", "patch", "delete"].includes(verb)) return emptyAnswer(request);
+    const live = stored.find((object) => selects(request, object));
+    if (verb === "create" && live !== undefined) return refuse("AlreadyExists", `${resource} "${name}" already exists`);
+    if (live === undefined && (verb === "patch" || verb === "delete")) return notFound(request);
+    if (live !== undefined && verb === "delete") {
+      this.remove(live);
+      return ok(live);
     }
-    const given = input === "" ? undefined : (JSON.parse(input) as StoredObject & { items?: StoredObject[] });
-    const items = given === undefined ? undefined : (given.items ?? [given]);
-    if (verb === "get" || verb === "delete") {
-      const keys = items?.map(keyOf);
-      const found =
-        keys === undefined
-          ? this.#read(isOfKinds(what)).filter((object) => matches(object, args))
-          : this.#read((key) => keys.includes(key));
-      if (verb === "delete") this.remove(...found);
-      else if (
-        found.length === 0 &&
-        items === undefined &&
-        !name.startsWith("-") &&
-        !args.includes("--ignore-not-found")
-      )
-        return { code: 1, text: `Error from server (NotFound): ${what} "${name}" not found\n` };
-      return json(items === undefined && !name.startsWith("-") ? found[0] : { kind: "List", items: found });
-    }
-    // A manual run is created without pods, and starts with this patch.
-    if (verb === "patch" && what === "job" && args.some((word) => word.includes('"parallelism"'))) {
-      const { spec } = JSON.parse(args[args.indexOf("-p") + 1] ?? "") as StoredObject;
-      const held = this.#read(isOfKinds(what)).filter((object) => matches(object, args));
-      const started = held.map((job) => withStatus({ ...job, spec: { ...job.spec, ...spec } }));
-      this.put(...started);
-      return json(started[0]);
-    }
-    if (items === undefined) return json({});
-    if (verb === "create" && items.some((item) => existsSync(join(this.directory, keyOf(item)))))
-      return { code: 1, text: "Error from server (AlreadyExists): the object already exists\n" };
-    const written = items.map(withStatus);
-    if (!args.includes("--dry-run=server")) this.put(...written);
-    return json(given?.items === undefined ? written[0] : { kind: "List", items: written });
-  }
+    const patched =
+      live && verb === "patch"
+        ? ((request.patchType === "json" ? live : merged(live, body)) as StoredObject)
+        : undefined;
+    // A manual run is created without pods, and starts with a patch.
+    const written =
+      patched === undefined || patched.kind === "Job" ? withStatus(patched ?? withRelease(body, live)) : patched;
+    if (!dryRun && request.subresource !== "token") this.put(written);
+    return ok(written);
+  };
+}
+
+/** The kinds of these objects, and those that they define. */
+export function kindsOf(objects: readonly StoredObject[]): Kind[] {
+  return objects.flatMap(({ kind, metadata, spec, ...rest }): Kind[] => {
+    if (kind !== "CustomResourceDefinition")
+      return [{ apiVersion: String(rest["apiVersion"]), kind, namespaced: metadata.namespace !== undefined }];
+    return listOf(spec?.["versions"]).map((version) => ({
+      apiVersion: [spec?.["group"], mapOf(version)["name"]].join("/"),
+      kind: String(valueAt(spec, ["names", "kind"])),
+      namespaced: spec?.["scope"] !== "Cluster",
+    }));
+  });
+}
+
+/** The annotations of a release have another field manager, so an apply keeps them. */
+function withRelease(object: StoredObject, live: StoredObject | undefined): StoredObject {
+  const kept = Object.entries(mapOf(live?.metadata["annotations"])).filter(([key]) =>
+    [releaseAnnotation, releasedAtAnnotation].includes(key),
+  );
+  if (kept.length === 0) return object;
+  const annotations = { ...Object.fromEntries(kept), ...mapOf(object.metadata["annotations"]) };
+  return { ...object, metadata: { ...object.metadata, annotations } };
 }
 
 function withStatus(object: StoredObject): StoredObject {
@@ -129,36 +147,4 @@ function withStatus(object: StoredObject): StoredObject {
   const metadata = { ...object.metadata, uid: keyOf(object), generation: 1, resourceVersion: "1", managedFields };
   const bound = kind === "PersistentVolumeClaim" && { spec: { ...spec, volumeName: keyOf(object) } };
   return { ...object, metadata, ...bound, status };
-}
-
-export const pluralOf = (kind: string): string => `${kind.toLowerCase().replace(/y$/, "ie").replace(/s$/, "se")}s`;
-
-/** Selects keys by the resource types of a command, such as `pvc,jobs.batch`. */
-export function isOfKinds(types: string): (key: string) => boolean {
-  const kinds = types
-    .split(",")
-    .map((each) => each.replace(/\..*/, "").replace(/^pvc$/, "persistentvolumeclaim").toLowerCase());
-  return (key) => {
-    const [kind = ""] = key.split("_");
-    return kinds.includes(kind.toLowerCase()) || kinds.includes(pluralOf(kind));
-  };
-}
-
-/** Whether the name, namespace and selector of a command select an object. */
-export function matches({ kind, metadata }: StoredObject, args: readonly string[]): boolean {
-  const [, , name = "-"] = args;
-  const option = (...names: string[]) => args.find((_, index) => names.includes(args[index - 1] ?? ""));
-  const labels = { ...metadata.labels, ...(kind === "Namespace" && { "kubernetes.io/metadata.name": metadata.name }) };
-  const terms = [...(option("-l", "--selector") ?? "").matchAll(/([^,= ]+)(?:=([^,]*)| in \(([^)]*)\))?/g)];
-  return (
-    (name.startsWith("-") || name === metadata.name) &&
-    (option("-n", "--namespace") ?? metadata.namespace) === metadata.namespace &&
-    terms.every(([, label = "", value, values]) =>
-      label.startsWith("!")
-        ? !(label.slice(1) in labels)
-        : Object.entries(labels).some(
-            ([key, own]) => key === label && ((value ?? values)?.split(",").includes(own) ?? true),
-          ),
-    )
-  );
 }

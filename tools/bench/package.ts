@@ -14,6 +14,7 @@ import { type BenchOptions, type MeasuredCommand, measureInTurn, runCommand } fr
 import { kubeconfig } from "./monitoring-cluster.ts";
 import { floor, prepare, proveSame, renderModel } from "./render.ts";
 import { comparedRows, type Row } from "./table.ts";
+import { runTrials } from "./trials.ts";
 
 const services = generateServices(10);
 const ours = "quorum";
@@ -77,6 +78,12 @@ async function benchUp(project: string, rounds: number): Promise<Row[]> {
   );
   const kubectl = await toolPath("kubectl");
   const up = installed(project, "up", "--engine", "direct");
+  const removeAll = async (): Promise<void> => {
+    const down = installed(project, "down", "--engine", "direct", "--yes");
+    await tryRun(down.file, down.args, { cwd: project });
+    const namespaces = ["delete", "namespace", ...clusterNamespaces, "--ignore-not-found"];
+    await tryRun(kubectl, ["--kubeconfig", kubeconfig, ...namespaces]);
+  };
   try {
     await runCommand(up);
     await runCommand(installed(project, "render", "--out", "applied"));
@@ -87,18 +94,11 @@ async function benchUp(project: string, rounds: number): Promise<Row[]> {
     const rows = await compare("up of them, no change", up, ["kubectl apply", { file: kubectl, args }], 3, rounds);
     const { stdout } = await runCommand(up);
     if (!/^nothing to change/m.test(stdout)) throw new Error(`up had changes after kubectl apply:\n${stdout}`);
-    return rows;
+    const peer = { title: "kubectl apply", prepare: removeAll, run: () => run(kubectl, args) };
+    const first = { title: "the first up of them", prepare: removeAll, run: () => runCommand(up), peer };
+    return [...rows, ...(await runTrials([first], { rounds, log: () => undefined }))];
   } finally {
-    const down = installed(project, "down", "--engine", "direct", "--yes");
-    await tryRun(down.file, down.args, { cwd: project });
-    await tryRun(kubectl, [
-      "--kubeconfig",
-      kubeconfig,
-      "delete",
-      "namespace",
-      ...clusterNamespaces,
-      "--ignore-not-found",
-    ]);
+    await removeAll();
   }
 }
 

@@ -85,7 +85,7 @@ async function markReady(kubectl: Kubectl): Promise<void> {
       })),
     },
   }));
-  const input = JSON.stringify({ apiVersion: "v1", kind: "List", items });
-  if (items.length > 0)
-    await kubectl.call(["replace", "--subresource=status", "--validate=ignore", "-f", "-"], { input });
+  await Promise.all(
+    items.map(({ metadata, status }) => kubectl.patch("pods", metadata, { status }, { subresource: "status" })),
+  );
 }

@@ -103,7 +103,8 @@ const table: Readonly<Record<string, string>> = {
   "deployment/environments": `${workflows} src/cli/environments/ src/operations/previews/ src/program/merge-bases`,
   "deployment/failed-jobs": `${jobs} src/program/ignored-job-fields`,
   "deployment/gitops": `${gitOps} src/local/toolchain/kustomize`,
-  "deployment/kubeconfigs": "src/system/{api-address,port-forward,prox,read-proxy}",
+  "deployment/kubeconfigs":
+    "src/system/{api-address,port-forward,proxy} src/system/kube-api/{direct-connection,kubeconfig,login,proxy-connection,web-socket}",
   "deployment/one-deployment": `${pulumiCli} ${plainPulumi} src/engine/planner/ policy/`,
   "deployment/program-kubeconfig": "src/program/{arguments,cluster}/",
   "deployment/pulumi-cli": pulumiCli,

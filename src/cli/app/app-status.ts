@@ -78,7 +78,7 @@ export async function readStatus(members: readonly OutlinedMember[], settings: S
       .flatMap(({ kind, name, namespace }) => (kind === "service" ? [[name, namespace] as const] : [])),
   );
   const [live, clusters, routes, ownNodes = []] = await Promise.all([
-    readMembers(kubectl, members, allKinds, ["--show-managed-fields"]),
+    readMembers(kubectl, members, allKinds, { managedFields: true }),
     readPostgresClusters(kubectl, members),
     readRoutes(
       kubectl,
@@ -201,7 +201,7 @@ async function restoreLines(kubectl: StatusSettings["kubectl"], workload: KubeOb
   const jobs = await Promise.all(
     Object.entries(unfinishedClaims(workload) ?? {}).map(async ([claim, [command]]) =>
       command === "backup"
-        ? getOne(kubectl, "job", workload.metadata.namespace ?? "", restoreJobName(claim))
+        ? getOne(kubectl, "jobs", workload.metadata.namespace ?? "", restoreJobName(claim))
         : undefined,
     ),
   );

@@ -1,7 +1,7 @@
-import { getPermitted, type KubectlCaller } from "../../engine/kubernetes/read-objects.ts";
+import { getPermitted } from "../../engine/kubernetes/read-objects.ts";
 import { parseQuantity } from "../../plan/objects/index.ts";
 import type { Member } from "../../operations/pods/live-app.ts";
-import { isFailedRequest } from "../../engine/kubernetes/kubectl.ts";
+import { isFailedRequest, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 
 /** The highest current use among the pods of a service. */
 export interface CurrentUsage {
@@ -15,16 +15,13 @@ interface PodMetrics {
 
 /** Asks the metrics API, as `kubectl top` does. Undefined if the cluster has none, denies access, or has no sample yet. */
 export async function readCurrentUsage(
-  kubectl: KubectlCaller,
+  kubectl: Pick<Kubectl, "list">,
   { name, namespace }: Member,
 ): Promise<CurrentUsage | undefined> {
-  const pods = await getPermitted<PodMetrics>(kubectl, [
-    "pods.metrics.k8s.io",
-    "-n",
+  const pods = await getPermitted<PodMetrics>(kubectl, "pods.metrics.k8s.io", {
     namespace,
-    "-l",
-    `app=${name}`,
-  ]).catch((error: unknown): undefined => {
+    labels: `app=${name}`,
+  }).catch((error: unknown): undefined => {
     // metrics-server may have been on a node that is down.
     if (!isFailedRequest(error)) throw error;
   });

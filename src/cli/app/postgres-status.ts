@@ -11,11 +11,10 @@ import { parseJson } from "../../plan/util/index.ts";
 export async function readPostgresClusters(kubectl: Kubectl, members: readonly Member[]): Promise<KubeObject[]> {
   const namespaces = new Set(members.flatMap(({ kind, namespace }) => (kind === "entry" ? namespace : [])));
   const lists = [...namespaces].map(async (namespace) => {
-    // By its path, as kubectl would repeat the discovery of all APIs for a kind that it does not know.
+    // By its path, which saves the requests of a discovery.
     const path = `/apis/${postgresGroup}/v1/namespaces/${namespace}/clusters`;
     try {
-      return (parseJson(await kubectl.call(["get", "--raw", path]), "kubectl's output") as { items: KubeObject[] })
-        .items;
+      return (parseJson(await kubectl.read(path), "the API server's response") as { items: KubeObject[] }).items;
     } catch (error) {
       if (hasReason(error, "Forbidden", "NotServed", "NotFound")) return [];
       throw error;

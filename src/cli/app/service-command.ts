@@ -4,7 +4,6 @@ import { type Options, readWords } from "../options/options.ts";
 import { type LiveMember, readMembers, selectMembers } from "../../operations/pods/live-app.ts";
 import { list } from "../../plan/util/index.ts";
 import { openRunningStack } from "../running/open-running.ts";
-import { shareReads } from "../../system/read-proxy.ts";
 
 /** A command for a service's container. */
 export interface ServiceCommand {
@@ -20,7 +19,6 @@ const shell = ["sh", "-c", "command -v bash >/dev/null && exec bash || exec sh"]
 export async function readServiceCommand(verb: "exec" | "run", argv: readonly string[]): Promise<ServiceCommand> {
   const { words, options } = readWords(verb, argv);
   const [name, ...command] = words;
-  using _reads = shareReads();
   const { outline, kubectl } = await openRunningStack(options);
   const services = outline.members.filter(({ kind }) => kind === "service").map((member) => member.name);
   if (name === undefined)

@@ -91,9 +91,9 @@ async function readActivity(kubectl: Kubectl, member: Member, port: number): Pro
     shellText("databases/postgres-activity.sh"),
     "activity",
   );
-  const exec = ["exec", "-i", "-n", member.namespace, pod.metadata.name, "-c", member.name, "--", "sh", "-s"];
+  const container = { namespace: member.namespace, name: pod.metadata.name, container: member.name };
   return parseJson(
-    await kubectl.call(exec, { input, signal: AbortSignal.timeout(15_000) }),
+    await kubectl.exec(container, ["sh", "-s"], { input, signal: AbortSignal.timeout(15_000) }),
     "psql's output",
   ) as Activity;
 }

@@ -200,9 +200,7 @@ async function reachOf(run: Run, kubectl: Kubectl, role: Role): Promise<Pick<Acc
     object.kind !== "Namespace" && (isClusterScoped(object) || !own.includes(object.metadata.namespace ?? ""));
   const served = [...Map.groupBy(objects, ({ apiVersion }) => apiVersion)].map(async ([apiVersion, all]) => {
     const path = `/${apiVersion.includes("/") ? "apis" : "api"}/${apiVersion}`;
-    const resources = listOf(mapOf(parseJson(await kubectl.call(["get", "--raw", path]), path))["resources"]).map(
-      mapOf,
-    );
+    const resources = listOf(mapOf(parseJson(await kubectl.read(path), path))["resources"]).map(mapOf);
     return resources
       .filter(({ kind, name }) => all.some((object) => object.kind === kind) && !String(name).includes("/"))
       .map(({ name }) => ({ group: groupOf(apiVersion), name: String(name) }));
@@ -213,12 +211,12 @@ async function reachOf(run: Run, kubectl: Kubectl, role: Role): Promise<Pick<Acc
 /** The user's own context, as stack files name it, with the account's token instead of the user's credentials. */
 async function kubeconfigOf(kubectl: Kubectl, account: string): Promise<string> {
   const own = mapOf(
-    parseJson(await kubectl.call(["config", "view", "--minify", "--flatten", "-o", "json"]), "the kubeconfig"),
+    parseJson(await kubectl.program.call(["config", "view", "--minify", "--flatten", "-o", "json"]), "the kubeconfig"),
   );
   const context = valueAt(own, ["contexts", "0", "name"]);
   const cluster = valueAt(own, ["clusters", "0", "name"]);
   for (let waited = 0; waited < waitSeconds; waited++, await pause(1000)) {
-    const token = valueAt(await getOne(kubectl, "secret", systemNamespace, account), ["data", "token"]);
+    const token = valueAt(await getOne(kubectl, "secrets", systemNamespace, account), ["data", "token"]);
     if (typeof token !== "string") continue;
     return stringify({
       apiVersion: "v1",

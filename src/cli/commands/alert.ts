@@ -26,7 +26,10 @@ export async function alert(argv: string[]): Promise<number> {
   const [pod, endpoint] = [`${parts.alertmanager.pods.app}-0`, partEndpoint("alertmanager", config)];
   using connection = await connectToPart(kubectl, endpoint, { pod, port: parts.alertmanager.port });
   await sendTestAlert(
-    { request: connection.request, log: () => kubectl.call(["logs", pod, "-n", endpoint.namespace, "--tail=200"]) },
+    {
+      request: connection.request,
+      log: () => kubectl.logs({ namespace: endpoint.namespace, name: pod }, { tailLines: 200 }),
+    },
     {
       stack: options.stack,
       receiver,

@@ -21,7 +21,7 @@ export async function exec(argv: string[]): Promise<number> {
     throw new Error(`${service.name} has no running pod; npx quorum status ${rest} shows why${instead}`);
   }
   const container = [pod.metadata.name, "-n", service.namespace, "-c", podSpecOf(pod).containers[0]?.name ?? ""];
-  const code = await kubectl.attached(["exec", ...inputFlags(), ...container, "--", ...command]);
+  const code = await kubectl.program.attached(["exec", ...inputFlags(), ...container, "--", ...command]);
   // A refusal has the same code as a command that fails. Older API servers take either verb.
   const permission = {
     verb: "create",

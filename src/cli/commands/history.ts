@@ -10,13 +10,11 @@ import { readReleases } from "../../operations/records/release-store.ts";
 import { parseRelease, shortCommit } from "../../operations/records/release.ts";
 import { findUnrecordedImages } from "../../operations/records/running-release.ts";
 import { findRunningStack } from "../running/open-running.ts";
-import { shareReads } from "../../system/read-proxy.ts";
 
 /** `quorum history`: lists a stack's releases, the latest first. */
 export async function history(argv: string[]): Promise<number> {
   const options = readOptions("history", argv);
   const { stack } = options;
-  using _reads = shareReads();
   const { kubectl, id, outline, stored, latest } = await findRunningStack(options);
   const [tool, unrecorded] = await Promise.all([
     readDelivery(kubectl, stack, outline.appsNamespace),

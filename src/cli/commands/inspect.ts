@@ -12,7 +12,7 @@ import { type Options, readOptions } from "../options/options.ts";
 import { loadStack, Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { clusterRecord } from "../../engine/stack-file/read-stack.ts";
 import { type Log, printLine } from "../../system/output.ts";
-import { isForbidden } from "../../system/kubectl-errors.ts";
+import { isForbidden } from "../../system/kube-api/api-error.ts";
 import { createRun } from "../create-run.ts";
 import { tenantLogin } from "../../config/tenant.ts";
 import { ensureKubeconfig } from "../../operations/hosts/ensure-kubeconfig.ts";

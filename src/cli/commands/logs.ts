@@ -10,7 +10,6 @@ import { readWords } from "../options/options.ts";
 import { printLine, printToStderr } from "../../system/output.ts";
 import { openRunningStack } from "../running/open-running.ts";
 import type { Outline } from "../../operations/records/outline.ts";
-import { shareReads } from "../../system/read-proxy.ts";
 
 const defaultTail = 100;
 const unitSeconds: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
@@ -21,7 +20,6 @@ export async function logs(argv: string[]): Promise<number> {
   const { words, options } = readWords("logs", argv);
   const since = options.since === undefined ? undefined : timeBefore(options.since);
   const tail = options.tail === undefined ? (since === undefined ? defaultTail : -1) : lineCount(options.tail);
-  using _reads = shareReads();
   const { outline, kubectl } = await openRunningStack(options);
   const members = selectMembers(outline.members, words);
   const print = options.json ? (line: LogLine) => printLine(JSON.stringify(line)) : linePrinter(printLine, members);

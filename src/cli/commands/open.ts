@@ -1,7 +1,8 @@
 import { type ForwardTarget, localPortOf } from "../../plan/urls/index.ts";
 import { list, suggestion } from "../../plan/util/index.ts";
 import { Interrupted } from "../../system/errors.ts";
-import { type Forward, forwardPort } from "../../system/port-forward.ts";
+import type { Forward } from "../../system/kube-api/forward.ts";
+import { forwardWithKubectl } from "../../system/port-forward.ts";
 import { pause } from "../../system/process.ts";
 import { readWords } from "../options/options.ts";
 import { printLine, printToStderr } from "../../system/output.ts";
@@ -16,7 +17,7 @@ export async function open(argv: string[]): Promise<number> {
   const { outline, kubectl } = await openRunningStack(options);
   const target = chooseTarget(outline.forwardTargets, words[0]);
   const isService = outline.members.some(({ kind, name }) => kind === "service" && name === target.name);
-  const start = (port: number | undefined) => forwardPort(kubectl, target, port);
+  const start = (port: number | undefined) => forwardWithKubectl(kubectl.program, target, port);
   let forward: Forward = await start(wanted ?? localPortOf(target.port))
     .catch((error: unknown) => {
       if (wanted !== undefined || !isPortTaken(error)) throw error;

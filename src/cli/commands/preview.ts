@@ -5,7 +5,6 @@ import { type Options, readOptions } from "../options/options.ts";
 import { printLine, printToStderr } from "../../system/output.ts";
 import { showProgress } from "../progress/show-progress.ts";
 import type { Run } from "../../operations/stack/run.ts";
-import { shareReads } from "../../system/read-proxy.ts";
 import { createRun } from "../create-run.ts";
 import { appOf } from "../../operations/deploy/resolve-app.ts";
 import { previewStack } from "../../operations/deploy/deploy-stack.ts";
@@ -18,7 +17,6 @@ export async function preview(argv: string[]): Promise<number> {
     throw new Error("--expect-no-changes cannot be combined with --json; read its summary instead");
   const log = options.json ? printToStderr : printLine;
   using _progress = showProgress(options);
-  using _reads = shareReads();
   return await withCheckoutConfig(createRun(options, log, log), "preview", async (run) =>
     printChanges(await previewStack(run, { caller: "command", app: appOf(options) }), options),
   );

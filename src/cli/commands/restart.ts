@@ -2,6 +2,7 @@ import { serviceNamespaces } from "../../engine/diagnosis/cause.ts";
 import { refuseUnfinishedRestores } from "../../engine/inventory/data-guards.ts";
 import { readDelivery } from "../../engine/inventory/delivered.ts";
 import { servingKinds, specOf } from "../../engine/kubernetes/live-fields.ts";
+import { restartWorkload } from "../../engine/kubernetes/restart.ts";
 import { waitUntilReady } from "../../engine/rollout/wait.ts";
 import { list } from "../../plan/util/index.ts";
 import { type LiveMember, membersOf, readMembers, selectMembers } from "../../operations/pods/live-app.ts";
@@ -19,7 +20,7 @@ export async function restart(argv: string[]): Promise<number> {
   if (words.length === 0)
     throw new Error(`the service is missing; restart takes one or more of ${list(Object.keys(config.services))}`);
   const [members, tool] = await Promise.all([
-    readMembers(kubectl, selectMembers(membersOf(config), words), "deployments,statefulsets,daemonsets"),
+    readMembers(kubectl, selectMembers(membersOf(config), words), ["deployments", "statefulsets", "daemonsets"]),
     readDelivery(kubectl, options.stack, config.namespaces.apps),
   ]);
   const workloads = members.flatMap((member) => member.workloads);
@@ -27,11 +28,10 @@ export async function restart(argv: string[]): Promise<number> {
   for (const member of members) refuseWithoutPods(member, options.stack);
   await requireAccess(kubectl, restartPermissions(workloads));
   // Flux removes the fields of kubectl's own managers, which would restart the pods again.
-  const manager = tool === "flux" ? ["--field-manager=flux-client-side-apply"] : [];
+  const manager = tool === "flux" ? "flux-client-side-apply" : undefined;
   const startedAt = performance.now();
   printLine(`restarting ${list(words)}`);
-  for (const { kind, metadata } of workloads)
-    await kubectl.call(["rollout", "restart", `${kind}/${metadata.name}`, "-n", metadata.namespace ?? "", ...manager]);
+  for (const workload of workloads) await restartWorkload(kubectl, workload, manager);
   await waitUntilReady(workloads, {
     kubectl,
     services: serviceNamespaces(config),

@@ -1,6 +1,6 @@
 import { diagnose } from "../../engine/diagnosis/diagnose.ts";
 import { Evidence } from "../../engine/diagnosis/evidence.ts";
-import { type Kubectl, KubectlError } from "../../engine/kubernetes/kubectl.ts";
+import { type Kubectl, ApiError } from "../../engine/kubernetes/kubectl.ts";
 import { type ContainerStatus, podSpecOf, specOf, statusOf, templateOf } from "../../engine/kubernetes/live-fields.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
@@ -16,12 +16,14 @@ export async function run(argv: string[]): Promise<number> {
   const workload = await runnableWorkload(request);
   // Unlike a container's own process, one that is executed in it has separate streams, and no output before they are connected.
   const code = await withPod(request, workload, ["sleep", String(maxRunSeconds)], async (where, { state }) =>
-    state?.running === undefined ? undefined : kubectl.attached(["exec", ...inputFlags(), ...where, "--", ...command]),
+    state?.running === undefined
+      ? undefined
+      : kubectl.program.attached(["exec", ...inputFlags(), ...where, "--", ...command]),
   );
   if (code !== undefined) return code;
   printToStderr("the image has no sleep, so the command gets no input, and its output is its pod's log");
   return withPod(request, workload, command, async (where, _, ended) => {
-    await kubectl.attached(["logs", "--follow", ...where]);
+    await kubectl.program.attached(["logs", "--follow", ...where]);
     const { exitCode = 1, reason, message } = (await ended()).state?.terminated ?? {};
     if (reason === "StartError") throw new Error(`${command[0]} cannot be run: ${message?.replace(/.*exec: /, "")}`);
     return exitCode;
@@ -68,19 +70,17 @@ async function withPod<Result>(
     const ended = () => waitFor(request, pod, ({ state }) => state?.terminated !== undefined);
     return await use([...where, "-c", started.name], started, ended);
   } finally {
-    const flags = ["--ignore-not-found", "--wait=false"];
-    await kubectl.call(["delete", "pod", ...where, ...flags], { evenIfInterrupted: true }).catch(() => undefined);
+    const name = { namespace: service.namespace, name: pod.metadata.name };
+    await kubectl.delete("pods", name, { evenIfInterrupted: true }).catch(() => undefined);
   }
 }
 
 async function create(kubectl: Kubectl, pod: KubeObject): Promise<void> {
-  await kubectl
-    .call(["create", "--validate=ignore", "-f", "-"], { input: JSON.stringify(pod) })
-    .catch((error: unknown) => {
-      const [quota] = (error instanceof KubectlError && /exceeded quota.*/.exec(error.message)) || [];
-      if (quota === undefined) throw error;
-      throw new Error(`there is no room for another pod (${quota}); raise security.quota.apps, or use npx quorum exec`);
-    });
+  await kubectl.create(pod, { validation: "Ignore" }).catch((error: unknown) => {
+    const [quota] = (error instanceof ApiError && /exceeded quota.*/.exec(error.message)) || [];
+    if (quota === undefined) throw error;
+    throw new Error(`there is no room for another pod (${quota}); raise security.quota.apps, or use npx quorum exec`);
+  });
 }
 
 /** @throws with the pod's diagnosis, if it is stuck or the time is over */
@@ -93,7 +93,7 @@ async function waitFor(
   let timedFrom = performance.now();
   const services = new Map([[service.name, service.namespace]]);
   for (let reported = ""; ; await pause(300)) {
-    const pod = await getOne(kubectl, "pod", service.namespace, name);
+    const pod = await getOne(kubectl, "pods", service.namespace, name);
     if (pod === undefined) throw new Error(`the pod ${name} was deleted; run the command again`);
     const status = statusOf(pod).containerStatuses?.find((each) => each.name === podSpecOf(pod).containers[0]?.name);
     if (status !== undefined && isReached(status)) return status;

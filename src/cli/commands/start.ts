@@ -3,6 +3,7 @@ import { exposuresOf } from "../../config/exposures.ts";
 import { parts } from "../../plan/catalog/index.ts";
 import { type Config, imageCatalog } from "../../config/parse.ts";
 import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
+import { statusOf } from "../../engine/kubernetes/live-fields.ts";
 import type { Outputs, UpOptions } from "../../engine/engine.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { writeUnavailable } from "../../engine/stack-file/unavailable.ts";
@@ -150,11 +151,18 @@ async function startLocalCluster(run: Run, options: Options): Promise<Run> {
 /** CoreDNS's pods began before their image existed, and would wait up to five minutes for the next pull, while jobs fail without it. */
 async function restartDns({ stack, options }: Run): Promise<void> {
   const { kubectl } = await openStackCluster(stack);
-  const pods = ["pods", "--namespace", "kube-system", "--selector", "k8s-app=kube-dns"];
-  await kubectl.call(["delete", ...pods, "--field-selector", "status.phase=Pending", "--wait=false"]);
-  const available = ["deployment/coredns", "--namespace", "kube-system", "--for", "jsonpath={.status.readyReplicas}"];
+  const namespace = "kube-system";
+  await kubectl.deleteAll("pods", { namespace, labels: "k8s-app=kube-dns", fields: "status.phase=Pending" });
   const { timeoutSeconds } = options;
-  await kubectl.call(["wait", ...available, `--timeout=${timeoutSeconds}s`], { timeoutSeconds: timeoutSeconds + 10 });
+  for (const ends = performance.now() + timeoutSeconds * 1000; ; await pause(250)) {
+    const deployment = await kubectl.find("deployments", { namespace, name: "coredns" });
+    if (deployment === undefined) throw new Error(`Deployment ${namespace}/coredns does not exist`);
+    if ((statusOf(deployment).readyReplicas ?? 0) > 0) return;
+    if (performance.now() > ends)
+      throw new Error(
+        `no pod of Deployment ${namespace}/coredns is ready after ${timeoutSeconds} s; increase --timeout`,
+      );
+  }
 }
 
 /**

@@ -11,7 +11,6 @@ import { readLatestRelease, servingOf, summaryOf } from "../../operations/releas
 import { openRunningStack } from "../running/open-running.ts";
 import type { OutlinedMember } from "../../operations/records/outline.ts";
 import type { PrometheusEndpoint } from "../../program/cluster/prometheus-query.ts";
-import { shareReads } from "../../system/read-proxy.ts";
 import { findUnrecordedImages } from "../../operations/records/running-release.ts";
 import { dueAlerts } from "../../operations/due/due-alerts.ts";
 import { dueOnNodes } from "../../operations/due/due-nodes.ts";
@@ -35,7 +34,6 @@ interface Reading {
 /** `npx quorum status`: what runs, and what is wrong with it. Exits with code 1 if it finds a problem. */
 export async function status(argv: string[]): Promise<number> {
   const { words, options } = readWords("status", argv);
-  using _reads = shareReads();
   const { outline, kubectl, id, latest } = await openRunningStack(options, requestSeconds).catch((error: unknown) => {
     throw withDiskHint(error, options);
   });

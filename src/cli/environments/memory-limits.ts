@@ -1,5 +1,4 @@
 import type { Config } from "../../config/parse.ts";
-import { getItems } from "../../engine/kubernetes/read-objects.ts";
 import type { Stack } from "../../engine/stack-file/load-stack.ts";
 import { neededMemoryMiB } from "../../import/translate/compose-limits.ts";
 import { readForGuard } from "../../operations/stack/open-cluster.ts";
@@ -14,7 +13,7 @@ export async function readServersMiB(stack: Stack): Promise<number[]> {
   const hosts = controlPlane.mode === "kubeadm" ? Object.values(controlPlane.hosts) : [];
   const written = hosts.flatMap(({ role, memoryMiB = [] }) => (isNode(role) ? memoryMiB : []));
   if (written.length > 0) return written;
-  const nodes = await readForGuard(stack, (kubectl) => getItems(kubectl, ["nodes"], { timeoutSeconds: 10 }));
+  const nodes = await readForGuard(stack, (kubectl) => kubectl.list("nodes", {}, { timeoutSeconds: 10 }));
   return (nodes ?? [])
     .flatMap((node) => parseQuantity(valueAt(node, ["status", "capacity", "memory"])) ?? [])
     .map((bytes) => Math.floor(bytes / 2 ** 20));

@@ -25,7 +25,6 @@ import {
   type StackLocation,
   type UncheckedFiles,
 } from "./unchecked-files.ts";
-import { shareReads } from "../../system/read-proxy.ts";
 
 /** A stack in its cluster. */
 export interface Deployed {
@@ -43,7 +42,6 @@ export interface OutlinedStack extends Deployed {
 
 /** Like `findRunningStack`, for the commands that find objects by their namespace and name. @throws if a namespace is another stack's */
 export async function openRunningStack(options: Options, timeoutSeconds?: number): Promise<OutlinedStack> {
-  using _reads = shareReads();
   const stack = await findRunningStack(options, timeoutSeconds);
   await refuseOtherNamespaces(stack.kubectl, stack.id, stack.outline.namespaces);
   return stack;
@@ -100,7 +98,6 @@ export async function readDeployed(
 ): Promise<Deployed> {
   const settings = { path: await toolPath("kubectl"), access, cacheDir: kubeCache(workspace) };
   const kubectl = new Kubectl({ ...settings, ...(timeoutSeconds !== undefined && { timeoutSeconds }) });
-  await kubectl.preferProxy();
   await refuseOtherCluster(
     (path) => readPath(kubectl, path),
     { cluster: { id: clusterId }, controlPlane: { mode: "existing", context: access.context } },

@@ -99,7 +99,7 @@ async function connectionCause(subject: Subject, pod: KubeObject, end: SocketEnd
   const [services] = await Promise.all([
     evidence.everywhere("services", namespaceOf(pod)),
     // Most destinations need these next.
-    ...["pods", "networkpolicies"].map((kind) => evidence.list(kind, "-n", namespaceOf(pod))),
+    ...(["pods", "networkpolicies"] as const).map((kind) => evidence.list(kind, { namespace: namespaceOf(pod) })),
   ]);
   const service = services.find((each) => serviceSpecOf(each).clusterIPs?.includes(address));
   if (service !== undefined) return serviceCause(subject, pod, service, port, evidence);
@@ -145,7 +145,7 @@ export async function serviceCause(
   }
   if (name === "kubernetes" && namespace === "default")
     return blocked(subject, "the API server", "the permissions that it needs", "access");
-  const behind = (await evidence.list("pods", "-n", namespace))?.find((each) => isBehind(each, service));
+  const behind = (await evidence.list("pods", { namespace }))?.find((each) => isBehind(each, service));
   const port = await targetPortOf(service, called?.targetPort ?? written, evidence);
   const destination = { namespace, labels: behind?.metadata.labels ?? selector, port };
   return callCause(subject, pod, { name, port: called?.port ?? written }, destination, evidence);
@@ -158,7 +158,9 @@ export async function targetPortOf(
   evidence: Evidence,
 ): Promise<number | undefined> {
   if (typeof target !== "string") return target;
-  const behind = (await evidence.list("pods", "-n", namespaceOf(service)))?.find((each) => isBehind(each, service));
+  const behind = (await evidence.list("pods", { namespace: namespaceOf(service) }))?.find((each) =>
+    isBehind(each, service),
+  );
   const ports = behind === undefined ? [] : podSpecOf(behind).containers.flatMap(({ ports = [] }) => ports);
   return ports.find(({ name }) => name === target)?.containerPort;
 }
@@ -198,7 +200,7 @@ function noAnswer(where: string, fix: string): Cause {
 
 /** Whether the policies of a pod's namespace allow it a TCP connection. Without a port, any port counts. */
 async function allows(pod: KubeObject, destination: Destination, evidence: Evidence): Promise<boolean> {
-  const policies = ((await evidence.list("networkpolicies", "-n", namespaceOf(pod))) ?? [])
+  const policies = ((await evidence.list("networkpolicies", { namespace: namespaceOf(pod) })) ?? [])
     .map((policy) => specOf(policy) as EgressPolicy)
     .filter(
       ({ policyTypes, podSelector }) =>

@@ -1,7 +1,14 @@
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
-import { forwardPort } from "../../system/port-forward.ts";
-import { isFailedRequest, isNodeFailure, type Kubectl, NoResponseError } from "../kubernetes/kubectl.ts";
+import type { ContainerName, LogQuery } from "../../system/kube-api/client.ts";
+import { forwardPort } from "../../system/service-forward.ts";
+import {
+  isFailedRequest,
+  isNodeFailure,
+  type Kubectl,
+  NoResponseError,
+  type RequestOptions,
+} from "../kubernetes/kubectl.ts";
 import { type ContainerStatus, type LiveProbe, podSpecOf, specOf } from "../kubernetes/live-fields.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 import { Listings } from "./listings.ts";
@@ -48,11 +55,8 @@ export class Evidence extends Listings {
     const key = [pod.metadata.name, name, containerID, finishedAt].join();
     const known = this.#logs.get(key);
     if (known !== undefined) return known;
-    const previous = state?.terminated === undefined ? ["--previous"] : [];
-    const [mask, log = ""] = await Promise.all([
-      logMask(this.#kubectl, pod),
-      this.#onPod("logs", pod, ["-c", name, `--tail=${logLines}`, ...previous]).catch(withoutAnswer),
-    ]);
+    const previous = state?.terminated === undefined ? { previous: true } : {};
+    const [mask, log = ""] = await Promise.all([logMask(this.#kubectl, pod), this.#log(pod, name, previous)]);
     // A line that is cut may begin in the middle of a secret.
     const kept = Buffer.byteLength(message) < messageBytes ? message : message.replace(/^.*/, "");
     const text = log.trim() === "" || log.startsWith("unable to retrieve container logs") ? kept : log;
@@ -65,7 +69,7 @@ export class Evidence extends Listings {
 
   /** The end of a running container's log. Its secrets are not masked, so it must not be quoted. */
   async currentLog(pod: KubeObject, container: string): Promise<string> {
-    return (await this.#onPod("logs", pod, ["-c", container, `--tail=${logLines}`]).catch(withoutAnswer)) ?? "";
+    return (await this.#log(pod, container)) ?? "";
   }
 
   /**
@@ -78,17 +82,15 @@ export class Evidence extends Listings {
     container: string,
     isRelevant: (log: string) => boolean,
   ): Promise<readonly string[]> {
-    const log = await this.#onPod("logs", pod, ["-c", container, `--tail=${logLines}`, "--since=5m"]).catch(
-      withoutAnswer,
-    );
+    const log = await this.#log(pod, container, { sinceSeconds: 300 });
     if (log === undefined || !isRelevant(log)) return [];
     return (await logMask(this.#kubectl, pod))?.(log).split("\n") ?? [];
   }
 
   /** The output of a script in a container; empty if its image has no shell, or exec is forbidden. */
   async shell(pod: KubeObject, container: string, script: string, args: readonly string[]): Promise<string> {
-    const command = ["-c", container, "--", "sh", "-c", script, "sh", ...args];
-    return (await this.#onPod("exec", pod, command).catch(withoutAnswer)) ?? "";
+    const command = ["sh", "-c", script, "sh", ...args];
+    return (await this.#exec(pod, container, command).catch(withoutAnswer)) ?? "";
   }
 
   /**
@@ -98,7 +100,7 @@ export class Evidence extends Listings {
    */
   async sockets(pod: KubeObject, container: string): Promise<Sockets | "later" | undefined> {
     if (podSpecOf(pod).hostNetwork === true) return undefined;
-    const read = (...files: string[]) => this.#onPod("exec", pod, ["-c", container, "--", "cat", ...files]);
+    const read = (...files: string[]) => this.#exec(pod, container, ["cat", ...files]);
     return (
       read("/proc/net/tcp", "/proc/net/tcp6")
         // A kernel without IPv6 has no tcp6.
@@ -135,14 +137,28 @@ export class Evidence extends Listings {
     }
   }
 
-  async #onPod(verb: string, pod: KubeObject, args: readonly string[]): Promise<string> {
+  #log(pod: KubeObject, container: string, query: LogQuery = {}): Promise<string | undefined> {
+    return this.#onPod(pod, container, (name, options) =>
+      this.#kubectl.logs(name, { tailLines: logLines, ...query }, options),
+    ).catch(withoutAnswer);
+  }
+
+  #exec(pod: KubeObject, container: string, command: readonly string[]): Promise<string> {
+    return this.#onPod(pod, container, (name, { signal }) => this.#kubectl.exec(name, command, { signal }));
+  }
+
+  async #onPod(
+    pod: KubeObject,
+    container: string,
+    request: (name: ContainerName, options: RequestOptions) => Promise<string>,
+  ): Promise<string> {
     const { name, namespace = "default" } = pod.metadata;
     const { nodeName: node = "" } = specOf(pod);
     if ((this.#nodes.get(node) ?? "answers") !== "answers") throw new NoResponseError(`node ${node} does not answer`);
     const signal = AbortSignal.timeout(this.#nodeSeconds * 1000);
     try {
-      const call = { timeoutSeconds: this.#nodeSeconds, idempotent: false, signal };
-      const output = await this.#kubectl.call([verb, name, "-n", namespace, ...args], call);
+      const options = { timeoutSeconds: this.#nodeSeconds, idempotent: false, signal };
+      const output = await request({ namespace, name, container }, options);
       this.#nodes.set(node, "answers");
       return output;
     } catch (error) {

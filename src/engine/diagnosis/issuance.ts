@@ -1,7 +1,7 @@
 import { acmeHold } from "../../plan/ingress/index.ts";
 import { readPath } from "../../program/cluster/cluster-reads.ts";
 import { readOffer } from "../../program/cluster/read-offer.ts";
-import { isForbidden, type Kubectl } from "../kubernetes/kubectl.ts";
+import { isForbidden, type Kubectl, type ResourceType } from "../kubernetes/kubectl.ts";
 import { getPermitted } from "../kubernetes/read-objects.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 import { wrongRecords } from "./dns-records.ts";
@@ -24,8 +24,11 @@ export interface CertManagerObject {
   };
 }
 
-export const issuanceKinds =
-  "certificates.cert-manager.io,certificaterequests.cert-manager.io,challenges.acme.cert-manager.io";
+export const issuanceKinds: readonly ResourceType[] = [
+  "certificates.cert-manager.io",
+  "certificaterequests.cert-manager.io",
+  "challenges.acme.cert-manager.io",
+];
 
 export const isReady = ({ status }: CertManagerObject): boolean =>
   status?.conditions?.some((condition) => condition.type === "Ready" && condition.status === "True") === true;
@@ -77,8 +80,8 @@ export async function findObstacle(
     readOffer((at) => readPath(kubectl, at)).catch((error: unknown) => {
       if (!isForbidden(error)) throw error;
     }),
-    getPermitted<CertManagerObject>(kubectl, [issuanceKinds, "-n", namespace]),
-    getPermitted<CertManagerObject>(kubectl, ["clusterissuers.cert-manager.io"]),
+    getPermitted<CertManagerObject>(kubectl, issuanceKinds, { namespace }),
+    getPermitted<CertManagerObject>(kubectl, "clusterissuers.cert-manager.io"),
   ]);
   const isOfOwner = offer?.stack !== labels[stackLabel] || offer?.owner !== labels[ownerLabel];
   // Another issuer may need no record that leads here.

@@ -1,37 +1,36 @@
-import { KubectlError } from "../kubernetes/kubectl.ts";
+import { ApiError, type ResourceType, type Selection } from "../kubernetes/kubectl.ts";
 import type { LiveEvent } from "../kubernetes/live-fields.ts";
-import { getItems, type KubectlCaller } from "../kubernetes/read-objects.ts";
+import type { KubectlReader } from "../kubernetes/read-objects.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 
 /** The objects and events of a cluster at one moment. Each list is read when it is first needed, and is empty without permission. */
 export class Listings {
-  readonly #kubectl: KubectlCaller;
+  readonly #kubectl: KubectlReader;
   readonly #lists = new Map<string, Promise<readonly unknown[] | undefined>>();
 
-  constructor(kubectl: KubectlCaller) {
+  constructor(kubectl: KubectlReader) {
     this.#kubectl = kubectl;
   }
 
-  /** @param args arguments of `kubectl get` */
-  list<Item = KubeObject>(...args: string[]): Promise<readonly Item[] | undefined> {
-    const key = args.join(" ");
+  list<Item = KubeObject>(type: ResourceType, selection: Selection = {}): Promise<readonly Item[] | undefined> {
+    const key = JSON.stringify([type, selection.namespace, selection.labels, selection.fields]);
     const items =
       this.#lists.get(key) ??
-      getItems(this.#kubectl, args).catch((error: unknown): undefined => {
-        if (!(error instanceof KubectlError)) throw error;
+      this.#kubectl.list(type, selection).catch((error: unknown): undefined => {
+        if (!(error instanceof ApiError)) throw error;
       });
     this.#lists.set(key, items);
     return items as Promise<readonly Item[] | undefined>;
   }
 
   /** Of the whole cluster, or else of this namespace. */
-  async everywhere(kind: string, namespace: string): Promise<readonly KubeObject[]> {
-    return (await this.list(kind, "-A")) ?? (await this.list(kind, "-n", namespace)) ?? [];
+  async everywhere(type: ResourceType, namespace: string): Promise<readonly KubeObject[]> {
+    return (await this.list(type)) ?? (await this.list(type, { namespace })) ?? [];
   }
 
   /** The warnings of a namespace, the latest first. */
   async warnings(namespace: string = "default"): Promise<LiveEvent[]> {
-    const events = await this.list<LiveEvent>("events", "-n", namespace, "--field-selector", "type=Warning");
+    const events = await this.list<LiveEvent>("events", { namespace, fields: "type=Warning" });
     // A controller whose write has met another one's tries again, so such a warning is never the cause.
     const causes = (events ?? []).filter(({ message = "" }) => !message.includes("the object has been modified"));
     return causes.toSorted((a, b) => lastSeen(b) - lastSeen(a));
@@ -43,7 +42,7 @@ export class Listings {
 
   /** All events of a namespace's pods, also the normal ones. */
   async podEvents(namespace: string = "default"): Promise<readonly LiveEvent[]> {
-    return (await this.list<LiveEvent>("events", "-n", namespace, "--field-selector", "involvedObject.kind=Pod")) ?? [];
+    return (await this.list<LiveEvent>("events", { namespace, fields: "involvedObject.kind=Pod" })) ?? [];
   }
 }
 

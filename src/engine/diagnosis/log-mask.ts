@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from "node:util";
 import { isKnownSetting } from "../../system/plain-settings.ts";
 import { secretMask } from "../../system/secret-values.ts";
-import { type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
+import { type Kubectl, ApiError } from "../kubernetes/kubectl.ts";
 import { referredFiles } from "../kubernetes/last-good.ts";
 import { podSpecOf } from "../kubernetes/live-fields.ts";
 import type { KubeObject } from "../runtime/objects.ts";
@@ -22,7 +22,7 @@ export async function logMask(kubectl: Kubectl, pod: KubeObject): Promise<((log:
     const mask = secretMask([...values, ...passwords]);
     return (log) => mask(plainText(log));
   } catch (error) {
-    if (error instanceof KubectlError) return undefined;
+    if (error instanceof ApiError) return undefined;
     throw error;
   }
 }

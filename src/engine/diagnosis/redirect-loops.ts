@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
-import { type Forward, forwardPort } from "../../system/port-forward.ts";
+import type { Forward } from "../../system/kube-api/forward.ts";
+import { forwardPort } from "../../system/service-forward.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
 
 /** The Traefik in front of a stack. */

@@ -23,7 +23,7 @@ export async function readRolloutPulls(
   const byNamespace = Map.groupBy(listed, ({ metadata }) => metadata.namespace);
   const namespaces = [...new Set(objects.flatMap(({ namespace }) => namespace ?? []))];
   const pods = await Promise.all(
-    namespaces.map(async (name) => byNamespace.get(name) ?? (await listings.list("pods", "-n", name)) ?? []),
+    namespaces.map(async (name) => byNamespace.get(name) ?? (await listings.list("pods", { namespace: name })) ?? []),
   );
   const jobs = new Set(objects.flatMap(({ kind, name }) => (kind === "Job" ? name : [])));
   const isOfOtherJob = ({ metadata: { labels = {} } }: KubeObject) =>

@@ -6,7 +6,7 @@ import { isMigration } from "../kubernetes/migrations.ts";
 import { getPermitted } from "../kubernetes/read-objects.ts";
 import { readinessOf } from "../kubernetes/readiness.ts";
 import { podsOf, selects } from "../kubernetes/workload-pods.ts";
-import { identityOf, keyOfObject, type KubeObject, namespaceFlags, type ObjectIdentity } from "../runtime/objects.ts";
+import { identityOf, keyOfObject, type KubeObject, commonNamespace, type ObjectIdentity } from "../runtime/objects.ts";
 import { type Cause, type ServiceNamespaces, settingOf, subjectOf } from "./cause.ts";
 import { diagnose, type Diagnosis, diagnosisOf, linesOf } from "./diagnose.ts";
 import { Evidence } from "./evidence.ts";
@@ -194,7 +194,9 @@ export class RolloutWatch {
 }
 
 async function readPods(kubectl: Kubectl, workloads: readonly KubeObject[]): Promise<KubeObject[]> {
-  return workloads.length === 0 ? [] : ((await getPermitted(kubectl, ["pods", ...namespaceFlags(workloads)])) ?? []);
+  return workloads.length === 0
+    ? []
+    : ((await getPermitted(kubectl, "pods", { namespace: commonNamespace(workloads) })) ?? []);
 }
 
 const isPastDeadline = (workload: KubeObject): boolean =>

@@ -1,4 +1,5 @@
-import type { KubectlCaller } from "../kubernetes/read-objects.ts";
+import type { Selection } from "../kubernetes/kubectl.ts";
+import type { KubectlReader } from "../kubernetes/read-objects.ts";
 import { Listings } from "./listings.ts";
 import { isActive, mayBePulling, readPulls } from "./pulls.ts";
 
@@ -14,15 +15,15 @@ const lookMilliseconds = 5000;
 
 /** The end of a wait for pods to start. Its time begins again while one of them pulls an image. */
 export class StartDeadline {
-  readonly #kubectl: KubectlCaller;
-  readonly #selection: readonly string[];
+  readonly #kubectl: KubectlReader;
+  readonly #selection: Selection;
   readonly #limit: StartLimit;
   readonly #shown = new Set<string>();
   #timedFrom = performance.now();
   #lookedAt = performance.now();
 
-  /** @param selection the flags with which `kubectl get pods` finds the pods */
-  constructor(kubectl: KubectlCaller, selection: readonly string[], limit: StartLimit) {
+  /** @param selection selects the pods */
+  constructor(kubectl: KubectlReader, selection: Selection, limit: StartLimit) {
     [this.#kubectl, this.#selection, this.#limit] = [kubectl, selection, limit];
   }
 
@@ -30,7 +31,7 @@ export class StartDeadline {
     const { timeoutSeconds, hasTimeout = false, log } = this.#limit;
     if (performance.now() - this.#lookedAt >= lookMilliseconds) {
       const listings = new Listings(this.#kubectl);
-      const pods = (await listings.list("pods", ...this.#selection)) ?? [];
+      const pods = (await listings.list("pods", this.#selection)) ?? [];
       const pulls = (await readPulls(pods.filter(mayBePulling), listings)).filter(isActive);
       this.#lookedAt = performance.now();
       if (pulls.length > 0 && !hasTimeout) this.#timedFrom = this.#lookedAt;

@@ -6,16 +6,17 @@ import { stopReplaced } from "../inventory/data-guards.ts";
 import type { StackHome } from "../inventory/stack-home.ts";
 import { type InventoryEntry, inventoryObject, sameInventory, unionOf } from "../inventory/inventory.ts";
 import { keepClaims } from "../inventory/keep-claims.ts";
-import { type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
+import type { ApiError, Kubectl } from "../kubernetes/kubectl.ts";
+import { RefusedObjects } from "../kubernetes/object-requests.ts";
 import type { Lease } from "../inventory/lease.ts";
-import { type DesiredObject, describe, type ObjectIdentity } from "../runtime/objects.ts";
+import { type DesiredObject, describe, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
 import { deleteJob } from "../planner/failed-jobs.ts";
 import { OneOffJobs, rememberEnded } from "../planner/one-off.ts";
 import { readRefusals, refusalError } from "../kubernetes/rejections.ts";
 import { deletedOf, type Removal } from "../inventory/removals.ts";
 import { releaseReplicas } from "../inventory/scale.ts";
 import { timed } from "../../system/phases.ts";
-import type { Wave } from "../runtime/waves.ts";
+import { stagesOf, type Wave } from "../runtime/waves.ts";
 import { takeKubectlFields } from "../inventory/kubectl-fields.ts";
 import { reportTask, verboseOnly } from "../../system/progress.ts";
 import { reportUnready, runsPods } from "../rollout/workload-tasks.ts";
@@ -97,6 +98,7 @@ export async function applyPlan(
   await keepConnections(kubectl, plan.changes, removals);
   await removeAll(scalers, settings);
   await stopReplaced(plan.replaced ?? [], settings);
+  const stages = stagesOf(waves);
   for (const [index, wave] of waves.entries()) {
     assertLease();
     const work = wave.objects
@@ -104,7 +106,7 @@ export async function applyPlan(
       .filter((change) => change !== undefined && change.action !== "same");
     if (work.length > 0 && waves.length > 1)
       verboseOnly(log)(`wave ${index + 1} of ${waves.length}: ${count(work.length, "object")}`);
-    await applyWave([...(work as ObjectChange[]), ...newServices(wave, waves[index + 1], changes)], settings);
+    await applyWave([...(work as ObjectChange[]), ...newServices(wave, waves[index + 1], changes)], stages, settings);
     for (const { object } of work as ObjectChange[]) if (runsPods(object)) reportUnready(object, "running", "starting");
     const later = waves
       .slice(index + 1)
@@ -167,22 +169,31 @@ async function takeOver(kubectl: Kubectl, changes: readonly ObjectChange[]): Pro
 }
 
 /** Rejections that depend on other objects: a webhook that is starting, a terminating namespace, a new kind, a quota that is being updated. */
-const transientRejection =
-  /failed calling webhook|conversion webhook|no endpoints available|being terminated|no matches for kind|has been modified/i;
+const isTransient = ({ reason, status }: ApiError): boolean =>
+  reason === "NotServed" ||
+  /failed calling webhook|conversion webhook|no endpoints available|being terminated|has been modified/i.test(
+    status.message ?? "",
+  );
 
-async function applyWave(work: readonly ObjectChange[], settings: ApplySettings): Promise<void> {
+async function applyWave(
+  work: readonly ObjectChange[],
+  stages: ReadonlyMap<string, string>,
+  settings: ApplySettings,
+): Promise<void> {
   const objects = work.map(({ object }) => object);
+  const keys = new Map(work.map(({ object, desired }) => [object, desired.key]));
+  const stageOf = (object: KubeObject) => stages.get(keys.get(object) ?? "") ?? "";
   const ends = performance.now() + settings.timeoutSeconds * 1000;
   let output = "";
   for (;;) {
     try {
-      await timed("apply", () => settings.kubectl.apply(objects, { dryRun: false, onWarning: settings.log }));
+      await timed("apply", () => settings.kubectl.apply(objects, { dryRun: false, onWarning: settings.log, stageOf }));
       return;
     } catch (error) {
-      if (!(error instanceof KubectlError)) throw error;
+      if (!(error instanceof RefusedObjects)) throw error;
       const refusals = readRefusals(error, objects);
       if (refusals.length > 0) throw refusalError(refusals);
-      if (!error.lines.every((line) => transientRejection.test(line)) || performance.now() > ends) throw error;
+      if (!error.failures.every((failure) => isTransient(failure.error)) || performance.now() > ends) throw error;
       const [first = ""] = error.message.split("\n");
       if (first !== output) settings.log(`trying again: ${first}`);
       output = first;

@@ -129,7 +129,9 @@ async function removeObjects(
 async function claimsLeft(kubectl: Kubectl, home: StackHome, kept: readonly Removal[]): Promise<ObjectIdentity[]> {
   const listed = new Set(kept.map(({ entry }) => keyOf(entry)));
   const namespaces = kept.flatMap(({ entry, lostTo }) => (entry.kind === "Namespace" && !lostTo ? [entry.name] : []));
-  const found = await Promise.all(namespaces.map((name) => getPermitted(kubectl, ["pvc", "-n", name])));
+  const found = await Promise.all(
+    namespaces.map((namespace) => getPermitted(kubectl, "persistentvolumeclaims", { namespace })),
+  );
   return found
     .flatMap((claims) => claims ?? [])
     .filter(({ metadata }) => metadata.deletionTimestamp === undefined && !isForeign(metadata.labels, home))

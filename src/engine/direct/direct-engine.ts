@@ -11,7 +11,7 @@ import { stackAccess } from "../kubernetes/cluster-access.ts";
 import { parseValues } from "../stack-file/load-stack.ts";
 import { readOutputs } from "./direct-outputs.ts";
 
-/** Runs the program in this process, and applies its objects with kubectl. */
+/** Runs the program in this process, and applies its objects to the cluster. */
 export class DirectEngine implements Engine {
   readonly #session: Session;
 

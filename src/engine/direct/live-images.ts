@@ -3,10 +3,9 @@ import { count } from "../../plan/util/index.ts";
 import { pageContext } from "../../program/dashboards-page.ts";
 import { contextOf } from "../images/image.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
-import { getItems } from "../kubernetes/read-objects.ts";
 import { diagnose } from "../diagnosis/diagnose.ts";
 import { Evidence } from "../diagnosis/evidence.ts";
-import { identityOf, type KubeObject, namespaceFlags } from "../runtime/objects.ts";
+import { identityOf, type KubeObject, commonNamespace } from "../runtime/objects.ts";
 import { imageType, type Registration } from "../runtime/registration.ts";
 import { type Evaluation, imageProvider, type Session } from "../session/session.ts";
 import { NotReadyError, waitUntilReady } from "../rollout/wait.ts";
@@ -72,7 +71,7 @@ export class LiveImages {
   /** What is wrong with the workloads of the last rollout, which does not wait for a process that exits a few seconds later. */
   async findCrashes(): Promise<string[]> {
     const [pods, workloads] = await Promise.all([
-      getItems(this.#kubectl, ["pods", ...namespaceFlags(this.#lastRollout)]),
+      this.#kubectl.list("pods", { namespace: commonNamespace(this.#lastRollout) }),
       this.#kubectl.get(this.#lastRollout.map(identityOf)),
     ]);
     const settings = { evidence: new Evidence(this.#kubectl), pods, services: this.#session.services };

@@ -15,7 +15,7 @@ import { pendingOf } from "../rollout/wait.ts";
 import { asLookahead } from "../../config/runner.ts";
 import { findCopies } from "../rollout/old-connections.ts";
 import { Interrupted } from "../../system/errors.ts";
-import { isFailedRequest } from "../../system/kubectl-errors.ts";
+import { isFailedRequest } from "../../system/kube-api/api-error.ts";
 import { DeliveredError } from "../inventory/delivered.ts";
 import { refuseHeldLease } from "../inventory/lease.ts";
 import { evaluateObjects } from "../session/evaluate-objects.ts";

@@ -8,12 +8,12 @@ import { count } from "../../plan/util/index.ts";
 import { mapLimited } from "../../system/concurrency.ts";
 import { Interrupted } from "../../system/errors.ts";
 import type { Workspace } from "../../system/files.ts";
+import type { Forward } from "../../system/kube-api/forward.ts";
 import { printToStderr } from "../../system/output.ts";
-import { type Forward, forwardPort } from "../../system/port-forward.ts";
 import { lastLines, pause } from "../../system/process.ts";
 import { reportTask } from "../../system/progress.ts";
 import { StartDeadline } from "../diagnosis/start-deadline.ts";
-import { isForbidden, type Kubectl } from "../kubernetes/kubectl.ts";
+import { isFailedRequest, isForbidden, type Kubectl } from "../kubernetes/kubectl.ts";
 import { statusOf } from "../kubernetes/live-fields.ts";
 import { getOne, getPermitted } from "../kubernetes/read-objects.ts";
 import { heldLeases, Lease, leaseName } from "../inventory/lease.ts";
@@ -58,12 +58,14 @@ export class RegistryConnection implements Disposable {
   static async open(kubectl: Kubectl, namespace: string, waitSeconds = 0): Promise<RegistryConnection> {
     const { name, pod, port } = clusterRegistry;
     // Its volume needs the images of the provisioner, in another namespace.
-    const deadline = new StartDeadline(kubectl, ["-A"], { timeoutSeconds: waitSeconds, log: printToStderr });
+    const deadline = new StartDeadline(kubectl, {}, { timeoutSeconds: waitSeconds, log: printToStderr });
     for (; ; await pause(1000)) {
       try {
-        const live = await getOne(kubectl, "statefulset", namespace, name, { timeoutSeconds: 10 });
+        const live = await getOne(kubectl, "statefulsets", namespace, name, { timeoutSeconds: 10 });
         if (statusOf(live).readyReplicas !== 1) throw new Error("its pod is not ready");
-        return new RegistryConnection(kubectl, namespace, await forwardPort(kubectl, { namespace, pod, port }));
+        // A push sends an image's configuration beside its layer.
+        const forward = await kubectl.forward({ namespace, name: pod }, port, undefined, 2);
+        return new RegistryConnection(kubectl, namespace, forward);
       } catch (error) {
         if (error instanceof Interrupted || isForbidden(error)) throw error;
         if (waitSeconds > 0 && !(await deadline.isOver())) continue;
@@ -133,7 +135,7 @@ export class RegistryConnection implements Disposable {
 
   /** After a failed pull, a kubelet waits up to five minutes before it tries again. */
   async #replaceWaitingPods(digest: string): Promise<void> {
-    const pending = await getPermitted(this.#kubectl, ["pods", "-A", "--field-selector", "status.phase=Pending"]);
+    const pending = await getPermitted(this.#kubectl, "pods", { fields: "status.phase=Pending" });
     for (const pod of pending ?? []) {
       const { containerStatuses = [], initContainerStatuses = [] } = statusOf(pod);
       const waits = [...containerStatuses, ...initContainerStatuses].some(
@@ -142,8 +144,7 @@ export class RegistryConnection implements Disposable {
       const { name, namespace = "", ownerReferences } = pod.metadata;
       // A Job would count the deletion as a failure, and nothing replaces a pod without an owner.
       const [owner] = (ownerReferences ?? []) as { readonly kind: string }[];
-      if (waits && owner !== undefined && owner.kind !== "Job")
-        await this.#kubectl.call(["delete", "pod", name, "-n", namespace, "--ignore-not-found", "--wait=false"]);
+      if (waits && owner !== undefined && owner.kind !== "Job") await this.#kubectl.delete("pods", { namespace, name });
     }
   }
 
@@ -173,8 +174,12 @@ export class RegistryConnection implements Disposable {
     if ((await heldLeases(this.#kubectl)).length > 2) return false;
     await this.unlist(images);
     const command = ["registry", "garbage-collect", registryConfigFile];
-    const { code, stderr } = await this.#kubectl.exec(["-n", this.#namespace, clusterRegistry.pod, "--", ...command]);
-    if (code !== 0) throw new Error(`the registry's garbage collection failed: ${lastLines(stderr, 1).join("")}`);
+    await this.#kubectl
+      .exec({ namespace: this.#namespace, name: clusterRegistry.pod }, command)
+      .catch((error: Error) => {
+        if (!isFailedRequest(error)) throw error;
+        throw new Error(`the registry's garbage collection failed: ${lastLines(error.message, 1).join("")}`);
+      });
     return true;
   }
 

@@ -3,6 +3,7 @@ import { stackLabel } from "../../../components/platform/stack-labels.ts";
 import { isOurs, type StackHome } from "./stack-home.ts";
 import type { InventoryEntry } from "./inventory.ts";
 import { hasReason, type Kubectl } from "../kubernetes/kubectl.ts";
+import { fieldsOf, type ManagedFields, managersOf } from "../kubernetes/managed-fields.ts";
 import { type DesiredObject, groupOf, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
 import { preparedNamespace } from "../../config/prepared-namespace.ts";
 
@@ -81,19 +82,7 @@ export async function findLabelled(
   return found.filter((object) => object.metadata["ownerReferences"] === undefined);
 }
 
-export interface ManagedFields {
-  readonly manager: string;
-  readonly operation: string;
-  readonly fieldsV1?: Record<string, unknown>;
-  readonly subresource?: string;
-  readonly [field: string]: unknown;
-}
-
 const ourManager = "quorum";
-
-export function managersOf(object: KubeObject): ManagedFields[] {
-  return (object.metadata["managedFields"] ?? []) as ManagedFields[];
-}
 
 /** Whether quorum has ever applied an object; otherwise it owns no fields that it could remove by omitting them. */
 export function isApplied(live: KubeObject): boolean {
@@ -112,9 +101,6 @@ export function appliedFields(live: KubeObject): Record<string, unknown> {
     ),
   );
 }
-
-export const fieldsOf = (entries: readonly ManagedFields[]): Record<string, unknown> =>
-  entries.map((entry) => entry.fieldsV1 ?? {}).reduce(mergeFields, {});
 
 /** Whether fields of an object belong to the Pulumi CLI's provider. */
 export function isPulumiManaged(live: KubeObject): boolean {
@@ -188,14 +174,6 @@ export async function replaceAll(
       remaining = (await kubectl.get(remaining.map(identityOf))).filter(isLeft);
     }
   }
-}
-
-export function mergeFields(a: Record<string, unknown>, b: Record<string, unknown>): Record<string, unknown> {
-  const result = { ...a };
-  for (const [key, value] of Object.entries(b)) {
-    result[key] = mergeFields((a[key] ?? {}) as Record<string, unknown>, value as Record<string, unknown>);
-  }
-  return result;
 }
 
 /**

@@ -2,7 +2,7 @@ import { list } from "../../plan/util/index.ts";
 import { annotationsOf, specOf, statusOf } from "../kubernetes/live-fields.ts";
 import { appliedFields } from "./adopt.ts";
 import { claimsOf } from "./keep-claims.ts";
-import { type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
+import { type Kubectl, ApiError, type ResourceType } from "../kubernetes/kubectl.ts";
 import {
   type DesiredObject,
   describe,
@@ -40,7 +40,7 @@ const holders = new Set([
 ]);
 /** Kinds that users and their tools create in a namespace, in addition to claims. Objects that these create have an owner. */
 /** Shows which values of a Secret the program wrote. */
-const managed = "--show-managed-fields";
+const managed = { managedFields: true };
 /** Maximum number of other users' objects that are listed by name. */
 const shownNames = 5;
 
@@ -155,7 +155,7 @@ async function ownedClaims(kubectl: Kubectl, objects: readonly KubeObject[]): Pr
   const contents = await Promise.all(
     [...byNamespace].map(async ([namespace, owners]) => {
       if (namespace === undefined) return [];
-      const claims = (await getPermitted(kubectl, ["persistentvolumeclaims", "-n", namespace, managed])) ?? [];
+      const claims = (await getPermitted(kubectl, "persistentvolumeclaims", { namespace }, managed)) ?? [];
       return owners.map((object) => ({
         object,
         claims: claims.filter((claim) => ownersOf(claim).some(({ uid }) => uid === object.metadata["uid"])),
@@ -193,7 +193,7 @@ async function heldByNamespace(
   object: KubeObject,
   removed: readonly ObjectIdentity[],
 ): Promise<Contents> {
-  const inside = await getPermitted(kubectl, [listedKinds, "-n", object.metadata.name, managed]);
+  const inside = await getPermitted(kubectl, listedKinds, { namespace: object.metadata.name }, managed);
   if (inside === undefined) return { object, others: [unread] };
   const ours = new Set(removed.map(keyOf));
   const secrets = inside.filter((each) => each.kind === "Secret" && externalValues(each).length > 0);
@@ -221,9 +221,9 @@ async function heldByDefinition(
   removed: readonly ObjectIdentity[],
 ): Promise<Contents> {
   const ours = new Set(removed.map(keyOf));
-  const all = await getPermitted(kubectl, [object.metadata.name, "-A", managed]).catch((error: unknown) => {
+  const all = await getPermitted(kubectl, object.metadata.name as ResourceType, {}, managed).catch((error: unknown) => {
     // The conversion webhook of the kind may be gone, which must not prevent its removal.
-    if (error instanceof KubectlError) return error;
+    if (error instanceof ApiError) return error;
     throw error;
   });
   if (all instanceof Error) return { object, others: [`contents unknown (${all.message})`] };
@@ -280,7 +280,7 @@ async function volumesThatStay(kubectl: Kubectl, claims: readonly KubeObject[]):
   if (names.size === 0) return names;
   const identities = [...names].map((name) => ({ apiVersion: "v1", kind: "PersistentVolume", name }));
   const volumes = await kubectl.get(identities).catch((error: unknown) => {
-    if (error instanceof KubectlError) return [];
+    if (error instanceof ApiError) return [];
     throw error;
   });
   const stay = volumes.filter((volume) => specOf(volume).persistentVolumeReclaimPolicy === "Retain");

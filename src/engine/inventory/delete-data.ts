@@ -35,7 +35,7 @@ export interface DataDeletion extends DeletionSummary {
   readonly volumes: readonly KubeObject[];
 }
 
-const podKinds = "deployments.apps,statefulsets.apps,daemonsets.apps,cronjobs.batch,jobs.batch,pods";
+const podKinds = ["deployments", "statefulsets", "daemonsets", "cronjobs", "jobs", "pods"] as const;
 const isClaim = ({ kind }: Pick<KubeObject, "kind">): boolean => kind === "PersistentVolumeClaim";
 const titleOf = ({ kind, metadata }: KubeObject): string => `${kind} ${metadata.name}`;
 const isRetained = (volume: KubeObject): boolean => specOf(volume).persistentVolumeReclaimPolicy === "Retain";
@@ -118,7 +118,7 @@ async function readClaims(
   namespace: string,
   deleted: readonly InventoryEntry[],
 ): Promise<{ claims: KubeObject[]; users: ObjectIdentity[]; spared: Reason[] }> {
-  const objects = await getMany(kubectl, `persistentvolumeclaims,${podKinds}`, namespace);
+  const objects = await getMany(kubectl, ["persistentvolumeclaims", ...podKinds], namespace);
   const workloads = objects.filter((object) => !isClaim(object));
   const isWhole = deleted.some(({ kind, name }) => kind === "Namespace" && name === namespace);
   const entriesFor = (...named: readonly { kind?: string; name?: string }[]) =>
@@ -155,7 +155,7 @@ async function readVolumes(
   claims: readonly KubeObject[],
   deleted: readonly InventoryEntry[],
 ): Promise<{ volumes: KubeObject[]; staying: Reason[] }> {
-  const all = await getPermitted(kubectl, ["persistentvolumes"]);
+  const all = await getPermitted(kubectl, "persistentvolumes");
   if (all === undefined) {
     const reason = "this account may not read them, and those with the reclaim policy Retain keep their data";
     return { volumes: [], staying: claims.length === 0 ? [] : [["possibly the volumes of the claims", reason]] };
@@ -166,8 +166,10 @@ async function readVolumes(
     (volume) => bound.has(volume.metadata.name) || namespaces.has(mapOf(specOf(volume)["claimRef"])["namespace"]),
   );
   if (own.length === 0) return { volumes: [], staying: [] };
-  const classes = await getPermitted(kubectl, ["storageclasses"]);
-  const mayPatch = !(await kubectl.denies({ verb: "patch", resource: "persistentvolumes" }));
+  const [classes, deniesPatch] = await Promise.all([
+    getPermitted(kubectl, "storageclasses"),
+    kubectl.denies({ verb: "patch", resource: "persistentvolumes" }),
+  ]);
   const reasonToStay = (volume: KubeObject): string | undefined => {
     const storageClass = classes?.find(({ metadata }) => metadata.name === specOf(volume).storageClassName);
     const isLocal = annotationsOf(volume)["pv.kubernetes.io/provisioned-by"] === "rancher.io/local-path";
@@ -177,7 +179,7 @@ async function readVolumes(
     if (!bound.has(volume.metadata.name)) return "it has the data of an earlier claim, and the reclaim policy Retain";
     // The policy of any other StorageClass is the decision of the cluster's administrator.
     const isQuorums = isLocal && storageClass?.metadata.labels?.[stackLabel] !== undefined;
-    return isQuorums && mayPatch ? undefined : "its reclaim policy is Retain, so it keeps its data";
+    return isQuorums && !deniesPatch ? undefined : "its reclaim policy is Retain, so it keeps its data";
   };
   return {
     volumes: own.filter((volume) => reasonToStay(volume) === undefined),
@@ -194,12 +196,10 @@ export async function deleteData(
   { claims, users, volumes }: DataDeletion,
   { timeoutSeconds, log }: { readonly timeoutSeconds: number; readonly log: (line: string) => void },
 ): Promise<void> {
-  const patch = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: "Delete" } });
-  for (const { metadata } of volumes.filter(isRetained))
-    await kubectl.call(["patch", "persistentvolume", metadata.name, "--type", "merge", "-p", patch]);
+  const patch = { spec: { persistentVolumeReclaimPolicy: "Delete" } };
+  for (const { metadata } of volumes.filter(isRetained)) await kubectl.patch("persistentvolumes", metadata, patch);
   // A repeated run could not tell whose claim it is once its StatefulSet is gone. A claim lasts until no pod mounts it.
-  for (const { name, namespace = "" } of claims)
-    await kubectl.call(["delete", "pvc", name, "-n", namespace, "--ignore-not-found", "--wait=false"]);
+  for (const claim of claims) await kubectl.delete("persistentvolumeclaims", claim);
   await kubectl.remove(users, timeoutSeconds);
   await kubectl.remove(claims, timeoutSeconds);
   if (claims.length > 0) log(`deleted ${count(claims.length, "claim")}`);

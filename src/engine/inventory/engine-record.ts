@@ -42,8 +42,8 @@ export async function readEngineRecord(kubectl: Kubectl, claim: Claim): Promise<
   const isOwn =
     inventory !== undefined && (dataOf(inventory, "owner") ?? (existing === "leave" ? "" : owner)) === owner;
   if (isOwn || live.find(apart) !== undefined) return { engine: "direct" };
-  const kinds = "deployments,statefulsets,daemonsets,cronjobs";
-  const labelled = await getPermitted(kubectl, [kinds, "-A", "-l", `${stackLabel}=${stack}`, "--show-managed-fields"]);
+  const kinds = ["deployments", "statefulsets", "daemonsets", "cronjobs"] as const;
+  const labelled = await getPermitted(kubectl, kinds, { labels: `${stackLabel}=${stack}` }, { managedFields: true });
   const workloads = (labelled ?? []).filter(
     ({ metadata: { labels } }) =>
       isOurs(labels, plainHome(stack, owner)) && (existing !== "leave" || labels?.[ownerLabel] !== undefined),

@@ -1,7 +1,7 @@
 import { pause } from "../../system/process.ts";
 import { specOf } from "../kubernetes/live-fields.ts";
 import type { InventoryEntry } from "./inventory.ts";
-import { type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
+import { type Kubectl, ApiError } from "../kubernetes/kubectl.ts";
 import { identityOf, type KubeObject, type ObjectIdentity, ownersOf } from "../runtime/objects.ts";
 
 /**
@@ -21,8 +21,8 @@ export async function keepClaims(
   const claims = sets.flatMap(claimsOf);
   if (claims.length === 0) return;
   for (const { metadata } of sets) {
-    const patch = JSON.stringify({ spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Retain" } } });
-    await kubectl.call(["patch", "statefulset", metadata.name, "-n", metadata.namespace ?? "default", "-p", patch]);
+    const patch = { spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Retain" } } };
+    await kubectl.patch("statefulsets", metadata, patch, { type: "strategic-merge" });
   }
   const ends = performance.now() + timeoutSeconds * 1000;
   for (;;) {
@@ -37,9 +37,10 @@ export async function keepClaims(
       return;
     }
     if (performance.now() > ends)
-      throw new KubectlError([
+      throw new ApiError(
+        {},
         `claim ${owned[0]?.metadata.name ?? ""} would be deleted with its StatefulSet, so the StatefulSet was kept; run up again`,
-      ]);
+      );
     await pause(500);
   }
 }

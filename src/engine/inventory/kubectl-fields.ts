@@ -1,10 +1,11 @@
 import { list } from "../../plan/util/index.ts";
 import { twoAtATime } from "../../system/concurrency.ts";
-import { type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
+import { type Kubectl, ApiError } from "../kubernetes/kubectl.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
 import { diffObjects, shortPath } from "../runtime/object-diff.ts";
 import type { KubeObject } from "../runtime/objects.ts";
-import { fieldsOf, type ManagedFields, managersOf, mergeFields, transferFields, withoutFields } from "./adopt.ts";
+import { fieldsOf, type ManagedFields, managersOf, mergeFields } from "../kubernetes/managed-fields.ts";
+import { transferFields, withoutFields } from "./adopt.ts";
 
 /*
  * Fields that someone added with kubectl, such as a variable of `kubectl set env`. Server-side apply keeps the fields of other
@@ -91,7 +92,7 @@ export async function findKubectlFields<Pair extends ObjectPair>(
     const [outcome = live] = await kubectl
       .replace([{ ...rest, metadata: { ...metadata, resourceVersion: undefined } }], { dryRun: true })
       .catch((error: unknown) => {
-        if (error instanceof KubectlError) return [];
+        if (error instanceof ApiError) return [];
         throw error;
       });
     const paths = differingPaths(live, { ...outcome, metadata });

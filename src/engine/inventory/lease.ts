@@ -1,8 +1,7 @@
 import type { types } from "@pulumi/kubernetes";
 import type { Unwrap } from "@pulumi/pulumi";
-import { parseJson } from "../../plan/util/index.ts";
 import { machineToken, runIdentity, runIsDead } from "../../system/lock.ts";
-import { hasReason, type Kubectl, type KubectlCall, KubectlError } from "../kubernetes/kubectl.ts";
+import { hasReason, type Kubectl, type RequestOptions, ApiError } from "../kubernetes/kubectl.ts";
 import { inventoryIdentity, recordsNamespace, systemNamespaceObject } from "./inventory.ts";
 import { getOne, getPermitted } from "../kubernetes/read-objects.ts";
 
@@ -10,7 +9,7 @@ const durationSeconds = 30;
 const renewMilliseconds = 10_000;
 /** Delay after a failed renewal: more attempts fit in before the Lease expires, even if one hangs until its timeout. */
 const retryMilliseconds = 1000;
-const renewal: KubectlCall = { timeoutSeconds: 15, evenIfInterrupted: true };
+const renewal: RequestOptions = { timeoutSeconds: 15, evenIfInterrupted: true };
 
 /** Identifies the machine and boot that the holder runs on. */
 const machineAnnotation = "quorum.dev/machine";
@@ -32,7 +31,7 @@ export function isFree({ metadata, spec }: LeaseObject, now: number): boolean {
 }
 
 const listLeases = async (kubectl: Kubectl): Promise<LeaseObject[]> =>
-  (await getPermitted<LeaseObject>(kubectl, ["leases", "-n", recordsNamespace()])) ?? [];
+  (await getPermitted<LeaseObject>(kubectl, "leases", { namespace: recordsNamespace() })) ?? [];
 
 /** The names of the Leases that runs of any stack now hold. */
 export async function heldLeases(kubectl: Kubectl): Promise<string[]> {
@@ -99,7 +98,7 @@ export class Lease {
       refuseHeld(present, stack);
       const taken = await write(
         kubectl,
-        "replace",
+        "update",
         leaseObject(stack, present.metadata, (present.spec.leaseTransitions ?? 0) + 1, desired.spec.acquireTime),
       );
       if (!(taken instanceof Error)) return new Lease(kubectl, stack, taken);
@@ -118,11 +117,10 @@ export class Lease {
     await this.#renewing;
     this.#stop();
     if (this.#lost !== undefined) return;
-    const { uid, resourceVersion, name, namespace } = this.#object.metadata;
-    const input = JSON.stringify({ apiVersion: "v1", kind: "DeleteOptions", preconditions: { uid, resourceVersion } });
-    const path = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/${name}`;
+    const { uid, resourceVersion, name = "", namespace } = this.#object.metadata;
+    const options = { ...renewal, preconditions: { uid, resourceVersion } };
     // The Lease expires automatically, so an unreachable cluster is no reason to fail.
-    await this.#kubectl.call(["delete", "--raw", path, "-f", "-"], { ...renewal, input }).catch(() => undefined);
+    await this.#kubectl.delete("leases", { namespace, name }, options).catch(() => undefined);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -154,7 +152,7 @@ export class Lease {
   }
 
   /** The renewed Lease, or the API server's error. */
-  async #write(): Promise<LeaseObject | KubectlError> {
+  async #write(): Promise<LeaseObject | ApiError> {
     const response = await this.#replace();
     if (!hasReason(response, "Conflict")) return response;
     // A renewal whose response was lost has also changed the resourceVersion.
@@ -164,10 +162,10 @@ export class Lease {
     return this.#replace();
   }
 
-  #replace(): Promise<LeaseObject | KubectlError> {
+  #replace(): Promise<LeaseObject | ApiError> {
     const { metadata, spec } = this.#object;
     const renewed = leaseObject(this.#stack, metadata, spec.leaseTransitions ?? 0, spec.acquireTime);
-    return write(this.#kubectl, "replace", renewed, renewal);
+    return write(this.#kubectl, "update", renewed, renewal);
   }
 }
 
@@ -204,22 +202,20 @@ function leaseObject(
   };
 }
 
-const read = (kubectl: Kubectl, stack: string, call?: KubectlCall) =>
-  getOne<LeaseObject>(kubectl, "lease", recordsNamespace(), leaseName(stack), call);
+const read = (kubectl: Kubectl, stack: string, call?: RequestOptions) =>
+  getOne<LeaseObject>(kubectl, "leases", recordsNamespace(), leaseName(stack), call);
 
 /** The written Lease, or the API server's error. */
 async function write(
   kubectl: Kubectl,
-  verb: "create" | "replace",
+  verb: "create" | "update",
   lease: object,
-  call: KubectlCall = {},
-): Promise<LeaseObject | KubectlError> {
-  const input = JSON.stringify(lease);
+  call: RequestOptions = {},
+): Promise<LeaseObject | ApiError> {
   try {
-    const text = await kubectl.call([verb, "-f", "-", "-o", "json"], { ...call, input, evenIfInterrupted: true });
-    return parseJson(text, "kubectl's output") as LeaseObject;
+    return await kubectl[verb]<LeaseObject>(lease, { ...call, evenIfInterrupted: true });
   } catch (error) {
-    if (error instanceof KubectlError) return error;
+    if (error instanceof ApiError) return error;
     throw error;
   }
 }

@@ -1,7 +1,7 @@
 import { ownerLabel, stackLabel } from "../../../components/platform/stack-labels.ts";
 import { isForeign, isOurs, type StackHome } from "./stack-home.ts";
 import { type InventoryEntry, withoutThose } from "./inventory.ts";
-import { type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
+import { type Kubectl, LiveObjects, type ResourceType } from "../kubernetes/kubectl.ts";
 import { getPermitted } from "../kubernetes/read-objects.ts";
 import { describe, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
 
@@ -17,8 +17,14 @@ export interface Removal {
 }
 
 /** The kinds in a namespace that have data, or that run pods. */
-export const listedKinds =
-  "persistentvolumeclaims,secrets,deployments.apps,statefulsets.apps,daemonsets.apps,cronjobs.batch";
+export const listedKinds: readonly ResourceType[] = [
+  "persistentvolumeclaims",
+  "secrets",
+  "deployments",
+  "statefulsets",
+  "daemonsets",
+  "cronjobs",
+];
 
 /** The objects among removals that are deleted. */
 export function deletedOf<Entry>(
@@ -74,7 +80,9 @@ export async function findForeignContents(
   { kind, name }: ObjectIdentity,
 ): Promise<KubeObject[] | undefined> {
   if (kind !== "Namespace" && kind !== "CustomResourceDefinition") return [];
-  const contents = await getPermitted(kubectl, kind === "Namespace" ? [listedKinds, "-n", name] : [name, "-A"]);
+  const contents = await (kind === "Namespace"
+    ? getPermitted(kubectl, listedKinds, { namespace: name })
+    : getPermitted(kubectl, name as ResourceType));
   return contents?.filter(({ metadata }) => isForeign(metadata.labels, home));
 }
 

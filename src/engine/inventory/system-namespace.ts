@@ -5,7 +5,7 @@ import { engineLabel, inventoryLabel, recordsNamespace, releaseLabel, systemName
 /** Deletes the namespace of inventories, releases and Leases with the cluster's last stack. */
 export async function removeSystemNamespace(kubectl: Kubectl, timeoutSeconds: number): Promise<void> {
   if (recordsNamespace() !== systemNamespace) return;
-  const items = await getMany(kubectl, "configmaps,leases", systemNamespace);
+  const items = await getMany(kubectl, ["configmaps", "leases"], systemNamespace);
   const inUse = items.some(
     ({ kind, metadata }) =>
       kind === "Lease" ||

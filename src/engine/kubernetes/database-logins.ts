@@ -8,7 +8,7 @@ import { rememberSecrets } from "../../system/secret-values.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 import { isForbidden, type Kubectl } from "./kubectl.ts";
 import { specOf, statusOf, templateOf } from "./live-fields.ts";
-import { getMany, type KubectlCaller } from "./read-objects.ts";
+import { getMany } from "./read-objects.ts";
 import { runLabel } from "./workload-pods.ts";
 
 /** A database in the cluster, whose image has the functions of `databaseScript`. */
@@ -18,6 +18,8 @@ export interface LiveDatabase {
   readonly engine: DatabaseEngine;
 }
 
+type PodAccess = Pick<Kubectl, "list" | "exec">;
+
 /** New passwords by their variables. */
 type Passwords = Readonly<Record<string, string>>;
 
@@ -25,12 +27,12 @@ type Passwords = Readonly<Record<string, string>>;
 export type Login = "accepted" | "rejected" | { readonly unknown: string };
 
 /** Changes passwords in each pod of a database; it can be repeated. @throws if a pod does not run, or rejects the change */
-export async function setPasswords(kubectl: KubectlCaller, database: LiveDatabase, values: Passwords): Promise<void> {
+export async function setPasswords(kubectl: PodAccess, database: LiveDatabase, values: Passwords): Promise<void> {
   await runInPods(kubectl, database, values, "set_passwords");
 }
 
 /** Logs in to each pod of a database over the network. Changes nothing. */
-export async function tryPasswords(kubectl: KubectlCaller, database: LiveDatabase, values: Passwords): Promise<Login> {
+export async function tryPasswords(kubectl: PodAccess, database: LiveDatabase, values: Passwords): Promise<Login> {
   try {
     const answers = await runInPods(kubectl, database, values, "try_passwords");
     return answers.every((answer) => answer.trim().endsWith("accepted")) ? "accepted" : "rejected";
@@ -43,7 +45,7 @@ export async function tryPasswords(kubectl: KubectlCaller, database: LiveDatabas
 
 /** The values go through standard input. @returns the output in each pod */
 async function runInPods(
-  kubectl: KubectlCaller,
+  kubectl: PodAccess,
   { workload, container, engine }: LiveDatabase,
   values: Passwords,
   task: "set_passwords" | "try_passwords",
@@ -71,13 +73,12 @@ async function runInPods(
       databaseScript(engine),
       `${task} </dev/null`,
     );
-    const exec = ["exec", "-i", "-n", namespace, pod.metadata.name, "-c", container, "--", "sh", "-s"];
-    outputs.push(await kubectl.call(exec, { input, timeoutSeconds: 300 }));
+    outputs.push(await kubectl.exec({ namespace, name: pod.metadata.name, container }, ["sh", "-s"], { input }));
   }
   return outputs;
 }
 
-async function podsOf(kubectl: KubectlCaller, workload: KubeObject): Promise<KubeObject[]> {
+async function podsOf(kubectl: Pick<Kubectl, "list">, workload: KubeObject): Promise<KubeObject[]> {
   const labels = Object.entries(specOf(workload).selector?.matchLabels ?? {}).map((label) => label.join("="));
   return getMany(kubectl, "pods", workload.metadata.namespace ?? "default", [...labels, `!${runLabel}`].join(","));
 }

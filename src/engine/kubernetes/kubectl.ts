@@ -1,20 +1,25 @@
-import { parseJson } from "../../plan/util/index.ts";
-import { isForbidden, KubectlError } from "../../system/kubectl-errors.ts";
-import { KubectlClient, resourceName } from "../../system/kubectl.ts";
-import { pause, type ProcessResult } from "../../system/process.ts";
+import { ApiError, hasReason, isForbidden } from "../../system/kube-api/api-error.ts";
+import { KubectlClient } from "../../system/kubectl.ts";
+import { refuseIfInterrupted } from "../../system/process.ts";
 import { maskSecrets } from "../../system/secret-values.ts";
 import { describe, identityOf, keyOf, type KubeObject, mayOwn, type ObjectIdentity } from "../runtime/objects.ts";
+import { clientSideTransfer } from "./managed-fields.ts";
+import { forEachObject } from "./object-requests.ts";
+import { WatchedPause } from "./watched-pause.ts";
+import { preparedNamespace, preparedPool } from "../../config/prepared-namespace.ts";
 
-export type { KubectlCall, KubectlSettings, KubectlTarget } from "../../system/kubectl.ts";
+export type { KubectlSettings, KubectlTarget, RequestOptions } from "../../system/kubectl.ts";
+export type { ObjectName, Selection } from "../../system/kube-api/client.ts";
+export type { ResourceType } from "../../system/kube-api/resources.ts";
 export {
+  ApiError,
+  ExecError,
   hasReason,
   isFailedRequest,
   isForbidden,
   isNodeFailure,
-  KubectlError,
   NoResponseError,
-} from "../../system/kubectl-errors.ts";
-import { preparedNamespace, preparedPool } from "../../config/prepared-namespace.ts";
+} from "../../system/kube-api/api-error.ts";
 
 /** The namespace of the inventories, Leases and releases of all stacks. */
 export const systemNamespace = "quorum-system";
@@ -24,18 +29,19 @@ export const recordsNamespace = (): string => preparedPool() ?? systemNamespace;
 
 export interface ApplyOptions {
   readonly dryRun: boolean;
-  /** A dry run may report none. */
   readonly onWarning?: (line: string) => void;
   /** The field manager. @default quorum */
   readonly manager?: string;
   /** Whether to force conflicts, taking ownership of other managers' fields. @default true */
   readonly force?: boolean;
+  /** Neighbors in the list with the same stage are written side by side. @default by their kind */
+  readonly stageOf?: (object: KubeObject) => string;
 }
 
 /** A request that an account may or may not make. */
 export interface Permission {
   readonly verb: string;
-  /** `TYPE` or `TYPE/NAME`. */
+  /** `PLURAL[.GROUP][/NAME]`. */
   readonly resource: string;
   readonly subresource?: string;
   /** @default the whole cluster */
@@ -45,8 +51,6 @@ export interface Permission {
 const fieldManager = "quorum";
 /** From this number of objects of a kind in a namespace on, a list is cheaper than a request for each. */
 const listFrom = 50;
-const shownRefusals = 3;
-const readFlags = ["--ignore-not-found", "--show-managed-fields", "-o", "json"];
 
 /** The objects that a cluster has, by key. */
 export class LiveObjects {
@@ -71,131 +75,116 @@ export class LiveObjects {
   }
 }
 
-/** The kubectl operations that the engine needs; each is at most one process, regardless of the number of objects. */
+type Kind = Pick<ObjectIdentity, "apiVersion" | "kind">;
+
+const kindOf = ({ kind }: Kind): string => kind;
+
+/** What a request gives, or nothing if the cluster does not have its kind. */
+const ifServed = <Result>(request: Promise<Result>): Promise<Result | undefined> =>
+  request.catch((error: unknown) => {
+    if (hasReason(error, "NotServed")) return undefined;
+    throw error;
+  });
+
+/** The requests of the engine, each for any number of objects. */
 export class Kubectl extends KubectlClient {
-  /** The objects that exist. Objects whose kind or namespace does not exist yet are omitted. */
-  async get(identities: readonly ObjectIdentity[]): Promise<KubeObject[]> {
-    const groups = Map.groupBy(identities, ({ apiVersion, kind, namespace }) =>
-      [apiVersion, kind, namespace].join(" "),
+  protected override explained(error: ApiError): ApiError {
+    const ofRecords = new RegExp(`is forbidden: User .*"(configmaps|leases|namespaces)".*"${systemNamespace}"`);
+    if (!ofRecords.test(error.message)) return error;
+    return new ApiError(
+      error.status,
+      `${error.message}\nquorum keeps the inventory and the releases of each stack in the namespace ${systemNamespace}; ask the cluster's administrator for a role in the stack, and to run npx quorum up once`,
     );
-    const responses = await Promise.all(
-      [...groups.values()].map(async (group) => ({
-        group,
-        found: group.length < listFrom ? undefined : await this.#findInList(group),
-      })),
-    );
-    const others = responses.flatMap(({ group, found }) => (found === undefined ? group : []));
-    const result = await this.#onKnownKinds("get", readFlags, others);
-    return [
-      ...responses.flatMap(({ found = [] }) => found),
-      ...(result === undefined ? [] : parseObjects(result.stdout)),
-    ];
   }
 
-  /**
-   * Objects of one kind in one namespace. Undefined if listing is not allowed: users who can get objects by name may
-   * not be allowed to list them.
-   */
-  async #findInList(group: readonly ObjectIdentity[]): Promise<KubeObject[] | undefined> {
-    const [{ apiVersion, kind, namespace } = { apiVersion: "", kind: "" }] = group;
-    const within = namespace === undefined ? [] : ["--namespace", namespace];
-    const result = await this.run(["get", resourceName({ apiVersion, kind }), ...within, ...readFlags]);
-    if (result.code !== 0) {
-      const error = this.failure(result.stderr);
-      if (error instanceof KubectlError) return undefined;
+  /** The objects that exist. Objects whose kind or namespace does not exist yet are omitted. */
+  async get(identities: readonly ObjectIdentity[]): Promise<KubeObject[]> {
+    const groupOf = ({ apiVersion, kind, namespace }: ObjectIdentity) => [apiVersion, kind, namespace].join(" ");
+    const lists = new Map(
+      [...Map.groupBy(identities, groupOf)]
+        .filter(([, group]) => group.length >= listFrom)
+        .map(([key, [first]]) => [key, this.#listByName(first as ObjectIdentity)]),
+    );
+    const found = await forEachObject(identities, async (identity) => {
+      const listed = await lists.get(groupOf(identity));
+      if (listed !== undefined) return listed.get(identity.name);
+      return ifServed(this.find(identity, identity, { managedFields: true }));
+    });
+    return found.filter((object) => object !== undefined);
+  }
+
+  /** The objects of a kind in a namespace. Undefined if that is refused: users who can get objects by name may not be allowed to list them. */
+  async #listByName({ namespace, ...kind }: ObjectIdentity): Promise<Map<string, KubeObject> | undefined> {
+    const selection = { namespace: namespace ?? (await this.transport.link()).namespace };
+    try {
+      const objects = await this.list(kind, selection, { managedFields: true });
+      return new Map(objects.map((object) => [object.metadata.name, object]));
+    } catch (error) {
+      if (error instanceof ApiError) return undefined;
       // Otherwise an unreachable cluster would get a request for each object.
       throw error;
     }
-    const names = new Set(group.map(({ name }) => name));
-    return parseObjects(result.stdout).filter(({ metadata }) => names.has(metadata.name));
   }
 
   /**
    * All objects of these kinds with a label; kinds that the cluster does not have are skipped. An account that cannot list all namespaces
    * gets the objects of those that have the label too.
    */
-  async listByLabel(kinds: readonly { apiVersion: string; kind: string }[], selector: string): Promise<KubeObject[]> {
+  async listByLabel(kinds: readonly Kind[], selector: string): Promise<KubeObject[]> {
+    const listIn = async (namespace: string | undefined, wanted: readonly Kind[]) => {
+      const selection = { namespace, labels: selector };
+      const lists = await forEachObject(wanted, (kind) => ifServed(this.list(kind, selection)));
+      return lists.flatMap((objects) => objects ?? []);
+    };
     const prepared = preparedNamespace();
-    if (prepared !== undefined) return this.#listIn(["-n", prepared], kinds, selector);
-    return this.#listIn(["-A"], kinds, selector).catch(async (error: unknown) => {
+    if (prepared !== undefined) return listIn(prepared, kinds);
+    return listIn(undefined, kinds).catch(async (error: unknown) => {
       if (!isForbidden(error)) throw error;
-      const namespaces = await this.#listIn([], [{ apiVersion: "v1", kind: "Namespace" }], selector);
+      const namespaces = await listIn(undefined, [{ apiVersion: "v1", kind: "Namespace" }]);
       if (namespaces.length === 0) throw error;
       const inside = kinds.filter(({ kind }) => kind !== "Namespace");
-      const found = await Promise.all(
-        namespaces.map(({ metadata }) => this.#listIn(["-n", metadata.name], inside, selector)),
-      );
+      const found = await Promise.all(namespaces.map(({ metadata }) => listIn(metadata.name, inside)));
       return [...(inside.length < kinds.length ? namespaces : []), ...found.flat()];
     });
   }
 
-  async #listIn(
-    scope: readonly string[],
-    kinds: readonly { apiVersion: string; kind: string }[],
-    selector: string,
-  ): Promise<KubeObject[]> {
-    let names = kinds.map(resourceName);
-    while (names.length > 0) {
-      const result = await this.run([
-        ...["get", names.join(","), ...scope, "-l", selector],
-        ...["--ignore-not-found", "-o", "json"],
-      ]);
-      if (result.code === 0) return parseObjects(result.stdout);
-      const missing = [...result.stderr.matchAll(/resource type "([^"]+)"/g)].map(([, name = ""]) => name);
-      const known = names.filter((name) => !missing.some((each) => name === each || name.startsWith(`${each}.`)));
-      if (known.length === names.length) throw this.failure(result.stderr);
-      names = known;
-    }
-    return [];
-  }
-
-  /** Server-side apply. With `dryRun`, returns the resulting objects, in no particular order. */
+  /** Server-side apply. With `dryRun`, returns the resulting objects. @throws RefusedObjects after it has tried all */
   async apply(objects: readonly KubeObject[], options: ApplyOptions): Promise<KubeObject[]> {
-    if (objects.length === 0) return [];
-    const { manager = fieldManager, force = true } = options;
-    const query = new URLSearchParams({ fieldManager: manager, force: String(force), fieldValidation: "Ignore" });
-    const tried = options.dryRun ? await this.tryThroughProxy(objects, query) : undefined;
-    if (tried !== undefined) return parseObjects(tried.stdout);
-    const output = options.dryRun ? ["--dry-run=server", "-o", "json"] : [];
-    // Server-side validation rejects unknown fields and names the object; kubectl's own validation does not.
-    const args = [
-      "apply",
-      "--server-side",
-      ...(force ? ["--force-conflicts"] : []),
-      `--field-manager=${manager}`,
-      "--validate=ignore",
-      ...output,
-      "-f",
-      "-",
-    ];
-    const result = await this.run(args, { input: list(objects) });
-    for (const line of warnings(result)) options.onWarning?.(maskSecrets(line));
-    if (result.code !== 0) throw this.failure(result.stderr);
-    return options.dryRun ? parseObjects(result.stdout) : [];
+    const { dryRun, manager = fieldManager, force = true, stageOf = kindOf } = options;
+    const warnings = new Set<string>();
+    const write = { dryRun, manager, force, managedFields: !dryRun, onWarning: (line: string) => warnings.add(line) };
+    const applyOne = async (object: KubeObject) => {
+      const applied = await this.applyOne(object, write);
+      const transfer = clientSideTransfer(applied, manager);
+      if (transfer === undefined) return applied;
+      await this.patch(object, object.metadata, transfer, { type: "json", manager });
+      return this.applyOne(object, write);
+    };
+    try {
+      const applied = await forEachObject(objects, applyOne, dryRun ? undefined : stageOf);
+      return dryRun ? applied : [];
+    } finally {
+      for (const line of warnings) options.onWarning?.(maskSecrets(line));
+    }
   }
 
-  /** Replaces whole objects, as they were read. */
-  async replace(
-    objects: readonly KubeObject[],
-    options: Pick<ApplyOptions, "dryRun" | "manager">,
-  ): Promise<KubeObject[]> {
-    const dryRun = options.dryRun ? ["--dry-run=server"] : [];
-    const manager = options.manager === undefined ? [] : [`--field-manager=${options.manager}`];
-    return parseObjects(
-      await this.call(["replace", "--validate=ignore", ...dryRun, ...manager, "-o", "json", "-f", "-"], {
-        input: list(objects),
-      }),
-    );
+  /** Replaces whole objects, as they were read. @throws RefusedObjects after it has tried all */
+  replace(objects: readonly KubeObject[], options: Pick<ApplyOptions, "dryRun" | "manager">): Promise<KubeObject[]> {
+    return forEachObject(objects, (object) => this.update(object, { ...options, validation: "Ignore" }));
   }
 
   /** Deletes these objects, owners first, and waits until they are gone. @throws if any still exists after the timeout */
   async remove(identities: readonly ObjectIdentity[], timeoutSeconds: number): Promise<void> {
     const startedAt = performance.now();
-    const flags = ["--ignore-not-found", "--wait=false"];
     // With foreground deletion an owner exists until its pods are gone, so their dependencies outlive them; it is slow for each object.
-    await this.#onKnownKinds("delete", ["--cascade=foreground", ...flags], identities.filter(mayOwn));
-    const others = identities.filter((identity) => !mayOwn(identity));
-    await this.#onKnownKinds("delete", ["--cascade=background", ...flags], others);
+    for (const propagationPolicy of ["Foreground", "Background"] as const) {
+      const group = identities.filter((identity) => mayOwn(identity) === (propagationPolicy === "Foreground"));
+      await forEachObject(
+        group,
+        (identity) => ifServed(this.delete(identity, identity, { propagationPolicy })),
+        kindOf,
+      );
+    }
     await this.waitUntilGone(identities, timeoutSeconds, startedAt);
   }
 
@@ -206,62 +195,27 @@ export class Kubectl extends KubectlClient {
     since = performance.now(),
   ): Promise<void> {
     const ends = since + timeoutSeconds * 1000;
-    // kubectl's own wait checks objects sequentially, five per second.
-    for (let remaining = identities; ; await pause(500)) {
+    using pauses = new WatchedPause(this, ({ type }) => type === "DELETED");
+    for (let remaining = identities; ;) {
       // An object without a deletion timestamp has been created again in the meantime.
       const left = (await this.get(remaining)).filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
       if (left.length === 0) return;
       if (performance.now() > ends) throw new Error(stillExists(left, timeoutSeconds));
       remaining = left.map(identityOf);
+      await pauses.wait(left, 500);
     }
   }
 
   /** Whether the API server says that this account lacks a permission. Without an answer, the request itself reports the reason. */
-  async denies({ verb, resource, subresource, namespace }: Permission): Promise<boolean> {
-    const scope = namespace === undefined ? ["-A"] : ["-n", namespace];
-    const part = subresource === undefined ? [] : [`--subresource=${subresource}`];
-    const { stdout } = await this.run(["auth", "can-i", verb, resource, ...scope, ...part], { timeoutSeconds: 5 });
-    return /^no\b/.test(stdout);
-  }
-
-  protected override failure(stderr: string): Error {
-    const error = super.failure(stderr);
-    if (!(error instanceof KubectlError)) return error;
-    if (new RegExp(`is forbidden: User .*"(configmaps|leases|namespaces)".*"${systemNamespace}"`).test(stderr))
-      return new KubectlError([
-        ...error.lines.slice(0, 1),
-        `quorum keeps the inventory and the releases of each stack in the namespace ${systemNamespace}; ask the cluster's administrator for a role in the stack, and to run npx quorum up once`,
-      ]);
-    // kubectl has a line for each object, and a stack has hundreds.
-    const repeated = [...new Set(error.lines)]
-      .filter((line) => line.includes('is forbidden: User "'))
-      .slice(shownRefusals);
-    if (repeated.length === 0) return error;
-    return new KubectlError([...error.lines.filter((line) => !repeated.includes(line)), `and ${repeated.length} more`]);
-  }
-
-  /** Requests all kinds together, and again without those that the cluster does not have. Undefined if none is left. */
-  async #onKnownKinds(
-    verb: string,
-    flags: readonly string[],
-    identities: readonly ObjectIdentity[],
-  ): Promise<ProcessResult | undefined> {
-    let remaining = identities;
-    while (remaining.length > 0) {
-      const input = list(
-        remaining.map(({ apiVersion, kind, namespace, name }) => ({
-          apiVersion,
-          kind,
-          metadata: namespace === undefined ? { name } : { name, namespace },
-        })),
-      );
-      const result = await this.run([verb, "-f", "-", ...flags], { input });
-      if (result.code === 0) return result;
-      const known = withoutMissingKinds(remaining, result.stderr);
-      if (known.length === remaining.length) throw this.failure(result.stderr);
-      remaining = known;
-    }
-    return undefined;
+  async denies({ verb, resource: named, subresource, namespace }: Permission): Promise<boolean> {
+    const [, resource, group = "", name] = /^([^./]+)(?:\.([^/]+))?(?:\/(.+))?$/.exec(named) ?? [];
+    const spec = { resourceAttributes: { verb, group, resource, subresource, name, namespace } };
+    const review = await this.post<{ status?: { allowed?: boolean } }>(
+      "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
+      { apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectAccessReview", spec },
+      { timeoutSeconds: 5 },
+    ).catch(() => refuseIfInterrupted());
+    return review?.status?.allowed === false;
   }
 }
 
@@ -271,32 +225,4 @@ function stillExists(remaining: readonly KubeObject[], seconds: number): string 
     return `${describe(identityOf(object))}${finalizers.length === 0 ? "" : ` (held by ${finalizers.join(", ")})`}`;
   });
   return `not deleted after ${seconds} s: ${named.join(", ")}; check what their finalizers wait for, and run the command again`;
-}
-
-function list(items: readonly object[]): string {
-  return JSON.stringify({ apiVersion: "v1", kind: "List", items });
-}
-
-function parseObjects(text: string): KubeObject[] {
-  if (text.trim() === "") return [];
-  // replace prints concatenated JSON documents, while get and apply print a List.
-  if (/^\}\s*\{$/m.test(text))
-    return text.split(/(?<=^\})\s*(?=^\{)/m).map((each) => parseJson(each, "kubectl's output") as KubeObject);
-  const response = parseJson(text, "kubectl's output") as KubeObject;
-  return response.kind === "List" || Array.isArray(response["items"])
-    ? (response["items"] as KubeObject[])
-    : [response];
-}
-
-function withoutMissingKinds(identities: readonly ObjectIdentity[], stderr: string): ObjectIdentity[] {
-  const missing = new Set(
-    [...stderr.matchAll(/no matches for kind "([^"]+)" in version "([^"]+)"/g)].map(
-      ([, kind, version]) => `${version} ${kind}`,
-    ),
-  );
-  return identities.filter(({ apiVersion, kind }) => !missing.has(`${apiVersion} ${kind}`));
-}
-
-function warnings({ stderr }: ProcessResult): string[] {
-  return [...new Set(stderr.split("\n").filter((line) => line.startsWith("Warning: ")))];
 }

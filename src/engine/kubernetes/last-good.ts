@@ -1,5 +1,5 @@
 import { withoutKeys } from "../../plan/util/index.ts";
-import type { Kubectl } from "./kubectl.ts";
+import type { Kubectl, ResourceType } from "./kubectl.ts";
 import { identityOf, keyOf, type KubeObject, type ObjectIdentity, ownersOf } from "../runtime/objects.ts";
 import { getMany } from "./read-objects.ts";
 import { readinessOf } from "./readiness.ts";
@@ -68,13 +68,13 @@ export function referredFiles(template: LivePodTemplate, namespace: string | und
  */
 export async function servingTemplate(kubectl: Kubectl, workload: KubeObject): Promise<LivePodTemplate | undefined> {
   const namespace = workload.metadata.namespace ?? "default";
-  const owned = async (kind: string) => {
-    const all = await getMany(kubectl, kind, namespace);
+  const owned = async (type: ResourceType) => {
+    const all = await getMany(kubectl, type, namespace);
     return all.filter((object) => ownersOf(object).some(({ uid }) => uid === workload.metadata["uid"]));
   };
   return workload.kind === "Deployment"
     ? servingReplicaSet(await owned("replicasets"))
-    : servingRevision(workload, await owned("controllerrevisions"), await owned("pods"));
+    : servingRevision(workload, ...(await Promise.all([owned("controllerrevisions"), owned("pods")])));
 }
 
 function servingReplicaSet(replicaSets: readonly KubeObject[]): LivePodTemplate | undefined {

@@ -2,7 +2,7 @@ import { lowPriorityClass } from "../../plan/catalog/index.ts";
 import { list, mapOf } from "../../plan/util/index.ts";
 import { annotationsOf, podSpecOf, servingKinds, specOf, statusOf, trueCondition, hasEnded } from "./live-fields.ts";
 import { nodeVolumes } from "./local-volumes.ts";
-import { getPermitted, type KubectlCaller } from "./read-objects.ts";
+import { getPermitted, type KubectlReader } from "./read-objects.ts";
 import { observed } from "./readiness.ts";
 import { selects } from "./workload-pods.ts";
 import type { KubeObject } from "../runtime/objects.ts";
@@ -20,20 +20,20 @@ export class OffNodes {
   }
 
   /** The nodes that are deleted, or whose kubelet has stopped reporting. */
-  async read(kubectl: KubectlCaller): Promise<string[]> {
-    const nodes = await getPermitted(kubectl, ["nodes"]);
+  async read(kubectl: KubectlReader): Promise<string[]> {
+    const nodes = await getPermitted(kubectl, "nodes");
     const reporting = nodes?.filter((node) => conditionOf(node, "Ready") !== "Unknown");
     return this.#nodes.filter((name) => reporting?.some(({ metadata }) => metadata.name === name) === false);
   }
 
   /** Those of these unready objects that are not to be waited for. */
-  async stranded(kubectl: KubectlCaller, unready: readonly KubeObject[]): Promise<KubeObject[]> {
+  async stranded(kubectl: KubectlReader, unready: readonly KubeObject[]): Promise<KubeObject[]> {
     const candidates = unready.filter(({ kind }) => servingKinds.has(kind) || kind === "APIService");
     const off = candidates.length === 0 ? [] : await this.read(kubectl);
     if (off.length === 0) return [];
     const [all = [], volumes = []] = await Promise.all([
-      getPermitted(kubectl, ["pods", "-A"]),
-      getPermitted(kubectl, ["persistentvolumes"]),
+      getPermitted(kubectl, "pods"),
+      getPermitted(kubectl, "persistentvolumes"),
     ]);
     const unavailable = nodeVolumes(volumes).filter(
       ({ node, object }) => off.includes(node) && statusOf(object).phase === "Bound",

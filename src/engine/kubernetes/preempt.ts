@@ -23,22 +23,19 @@ export async function preemptForJobs(kubectl: Kubectl, pods: readonly KubeObject
       statusOf(pod).conditions?.some(({ message = "" }) => /Insufficient (cpu|memory)/.test(message)) === true,
   );
   if (waiting === undefined) return [];
-  const [nodes = [], all = []] = await Promise.all([
-    getPermitted(kubectl, ["nodes"]),
-    getPermitted(kubectl, ["pods", "-A"]),
-  ]);
+  const [nodes = [], all = []] = await Promise.all([getPermitted(kubectl, "nodes"), getPermitted(kubectl, "pods")]);
   const victims = podsToPreempt(waiting, nodes, all);
-  const { name: job, namespace: own = "" } = waiting.metadata;
+  const { name: job } = waiting.metadata;
   if (victims.length === 0) return [];
   attempts.set(job, (attempts.get(job) ?? 0) + 1);
   const lines: string[] = [];
   try {
     // The scheduler keeps the room on a nominated node free. The victims' replacements would otherwise take it at once.
-    const patch = JSON.stringify({ status: { nominatedNodeName: specOf(victims[0])["nodeName"] } });
-    await kubectl.call(["patch", "pod", job, "-n", own, "--subresource", "status", "--type", "merge", "-p", patch]);
+    const patch = { status: { nominatedNodeName: specOf(victims[0])["nodeName"] } };
+    await kubectl.patch("pods", waiting.metadata, patch, { subresource: "status" });
     for (const { metadata } of victims) {
       const { name, namespace = "" } = metadata;
-      await kubectl.call(["delete", "pod", name, "-n", namespace, "--ignore-not-found", "--wait=false"]);
+      await kubectl.delete("pods", metadata);
       lines.push(`pod ${namespace}/${name} is preempted, as ${job} needs its room`);
     }
   } catch (error) {

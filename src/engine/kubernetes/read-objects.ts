@@ -1,58 +1,44 @@
-import { parseJson } from "../../plan/util/index.ts";
-import { hasReason, type Kubectl, type KubectlCall } from "./kubectl.ts";
+import type { ReadOptions } from "../../system/kube-api/client.ts";
+import { hasReason, type Kubectl, type ResourceType, type Selection } from "./kubectl.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 
-export type KubectlCaller = Pick<Kubectl, "call">;
+export type KubectlReader = Pick<Kubectl, "find" | "list">;
 
 /** An object, or undefined if it does not exist. */
-export async function getOne<Item = KubeObject>(
-  kubectl: KubectlCaller,
-  kind: string,
+export function getOne<Item = KubeObject>(
+  kubectl: Pick<Kubectl, "find">,
+  type: ResourceType,
   namespace: string,
   name: string,
-  call?: KubectlCall,
+  options?: ReadOptions,
 ): Promise<Item | undefined> {
-  const text = await kubectl.call(["get", kind, name, "-n", namespace, "--ignore-not-found", "-o", "json"], call);
-  return text.trim() === "" ? undefined : (parseJson(text, "kubectl's output") as Item);
+  return kubectl.find<Item>(type, { namespace, name }, options);
 }
 
 /**
- * All objects that `kubectl get` finds.
- *
- * @param args arguments after `get`, such as `["pods", "-A"]`
- * @throws KubectlError
- */
-export async function getItems<Item = KubeObject>(
-  kubectl: KubectlCaller,
-  args: readonly string[],
-  call?: KubectlCall,
-): Promise<Item[]> {
-  const text = await kubectl.call(["get", ...args, "-o", "json"], call);
-  return (parseJson(text, "kubectl's output") as { items: Item[] }).items;
-}
-
-/**
- * Like `getItems`, but undefined if the cluster lacks the kind, or if access is denied: an account that can change a stack may not be able
+ * Like `list`, but undefined if the cluster lacks a type, or if access is denied: an account that can change a stack may not be able
  * to read everything else.
  */
 export async function getPermitted<Item = KubeObject>(
-  kubectl: KubectlCaller,
-  args: readonly string[],
+  kubectl: Pick<Kubectl, "list">,
+  types: ResourceType | readonly ResourceType[],
+  selection?: Selection,
+  options?: ReadOptions,
 ): Promise<Item[] | undefined> {
   try {
-    return await getItems<Item>(kubectl, args);
+    return await kubectl.list<Item>(types, selection, options);
   } catch (error) {
     if (hasReason(error, "Forbidden", "NotServed")) return undefined;
     throw error;
   }
 }
 
-/** Every object of a kind, or of several separated by commas, in a namespace. */
+/** Every object of a type, or of several, in a namespace. */
 export function getMany(
-  kubectl: KubectlCaller,
-  kind: string,
+  kubectl: Pick<Kubectl, "list">,
+  types: ResourceType | readonly ResourceType[],
   namespace: string,
-  selector?: string,
+  labels?: string,
 ): Promise<KubeObject[]> {
-  return getItems(kubectl, [kind, "-n", namespace, ...(selector === undefined ? [] : ["-l", selector])]);
+  return kubectl.list(types, { namespace, labels });
 }

@@ -1,7 +1,8 @@
 import { count } from "../../plan/util/index.ts";
 import { maskSecrets } from "../../system/secret-values.ts";
-import type { KubectlError } from "./kubectl.ts";
-import { describe, groupOf, identityOf, type KubeObject } from "../runtime/objects.ts";
+import type { ApiError, Status } from "../../system/kube-api/api-error.ts";
+import { RefusedObjects } from "./object-requests.ts";
+import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
 
 /** An error of the API server, and the object that it rejects. */
 export interface Refusal {
@@ -14,39 +15,22 @@ export interface Refusal {
 const fixedFields =
   /field is immutable|may not change once set|cannot change roleRef|updates to \w+ are forbidden|is immutable|updates to statefulset spec|forbidden: updates to/i;
 
-/**
- * Errors of the API server for objects that were applied or tried: immutable fields, invalid values. Lines without one
- * of these objects are omitted.
- */
-export function readRefusals(error: KubectlError, objects: readonly KubeObject[]): Refusal[] {
-  return error.lines.flatMap((line) =>
-    objects.filter((object) => names(line, object)).map((object) => refusalOf(line, object)),
-  );
+const refusalStart = /^.*?(?:" is invalid: |failed to create typed patch object \([^)]*\): )/s;
+
+/** Errors of the API server for objects that were applied or tried: immutable fields, invalid values. Others are omitted. */
+export function readRefusals(error: ApiError, objects: readonly KubeObject[]): Refusal[] {
+  const failures = error instanceof RefusedObjects ? error.failures : [];
+  return failures.flatMap(({ item, error: { status } }) => {
+    const object = objects.find((each) => each === item);
+    return object !== undefined && refusalStart.test(status.message ?? "") ? refusalOf(status, object) : [];
+  });
 }
 
-function names(line: string, { apiVersion, kind, metadata }: KubeObject): boolean {
-  const group = groupOf(apiVersion);
-  const typed = /failed to create typed patch object \(([^/]*)\/([^;]+); ([^,]+), Kind=([^)]+)\)/.exec(line);
-  if (typed !== null) {
-    const [, namespace, name, version, typedKind] = typed;
-    // The core group's version is written "/v1" there.
-    return (
-      namespace === (metadata.namespace ?? "") &&
-      name === metadata.name &&
-      version?.replace(/^\//, "") === apiVersion &&
-      typedKind === kind
-    );
-  }
-  const invalid = /(?:The )?([A-Z]\w*)(?:\.([\w.-]+))? "([^"]+)" is invalid: /.exec(line);
-  if (invalid === null) return false;
-  const [, invalidKind, invalidGroup, name] = invalid;
-  return invalidKind === kind && name === metadata.name && (invalidGroup === undefined || invalidGroup === group);
-}
-
-function refusalOf(line: string, object: KubeObject): Refusal {
-  const message = line
-    .replace(/^.*?(?:is invalid: |failed to create typed patch object \([^)]*\): )/, "")
-    .replace(/^errors:\s*/, "");
+function refusalOf({ message: said = "" }: Status, object: KubeObject): Refusal {
+  const message = said
+    .replace(refusalStart, "")
+    .replace(/^errors:\s*/, "")
+    .replace(/\n\s*/g, " ");
   if (!fixedFields.test(message)) return { object, message: shorten(maskSecrets(message)), isImmutable: false };
   return immutableField(object, /^\[?([\w.[\]"/-]+):/.exec(message)?.[1] ?? "a field");
 }

@@ -1,4 +1,4 @@
-import { type Kubectl, KubectlError, type Permission } from "./kubectl.ts";
+import { type Kubectl, ApiError, type Permission } from "./kubectl.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 
 /** The error for a missing permission. It counts as the API server's refusal, to which the command line adds the roles of the command. */
@@ -6,7 +6,7 @@ export function accessError({ verb, resource, subresource, namespace }: Permissi
   const what = `${resource}${subresource === undefined ? "" : `/${subresource}`}`;
   const where = namespace === undefined ? "the cluster" : `the namespace ${namespace}`;
   return new Error(`this account may not ${verb} ${what} in ${where}, so nothing was changed`, {
-    cause: new KubectlError(["Error from server (Forbidden)"]),
+    cause: new ApiError({ code: 403, reason: "Forbidden" }),
   });
 }
 

@@ -40,7 +40,7 @@ export interface ObjectChange {
   readonly live: KubeObject | undefined;
   /** Whether the object is a dependency of a `--target`, but not a target itself. */
   readonly needed?: boolean;
-  /** The object for kubectl: the program's, with the live values of fields whose changes it ignores. */
+  /** The object to apply: the program's, with the live values of fields whose changes it ignores. */
   readonly object: KubeObject;
   /** The object is a Job that has succeeded and was deleted by its TTL: there is nothing to create and nothing to wait for. */
   readonly ended?: boolean;

@@ -1,6 +1,7 @@
 import { isPulumiManaged, withoutPulumiFields } from "../inventory/adopt.ts";
-import { type Kubectl, KubectlError, LiveObjects } from "../kubernetes/kubectl.ts";
+import { type Kubectl, ApiError, LiveObjects } from "../kubernetes/kubectl.ts";
 import { annotationsOf } from "../kubernetes/live-fields.ts";
+import { RefusedObjects } from "../kubernetes/object-requests.ts";
 import { readRefusals, type Refusal } from "../kubernetes/rejections.ts";
 import { diffObjects } from "../runtime/object-diff.ts";
 import { identityOf, isClusterScoped, keyOf, type KubeObject } from "../runtime/objects.ts";
@@ -35,10 +36,10 @@ export async function tryChanges(
     const applied = new LiveObjects(await kubectl.apply(tried, { dryRun: true }));
     return { outcomes: await tryHandOver(kubectl, existing, applied), refusals: [] };
   } catch (error) {
-    if (!(error instanceof KubectlError)) throw error;
+    if (!(error instanceof ApiError)) throw error;
     const refusals = readRefusals(error, tried);
     // The only pod of a webhook may be on a node that is off, which must not hold up the changes of other objects.
-    if (error.lines.some((line) => line.includes("failed calling webhook")) && objects.some(isUnchangedCustom))
+    if (lacksWebhook(error) && objects.some(isUnchangedCustom))
       return tryChanges(
         kubectl,
         objects.filter((object) => !isUnchangedCustom(object)),
@@ -66,6 +67,10 @@ export async function tryChanges(
   }
 }
 
+const lacksWebhook = (error: ApiError): boolean =>
+  error instanceof RefusedObjects &&
+  error.failures.some(({ error: { status } }) => status.message?.includes("failed calling webhook") === true);
+
 /**
  * Tries objects in place of the live ones. An apply keeps the fields that Pulumi's provider owns, and those may contradict the new ones, as
  * a variable's `value` does its `valueFrom`. The real change removes them.
@@ -81,7 +86,7 @@ async function tryWhole(
   try {
     return { outcomes: whole.length === 0 ? [] : await kubectl.replace(whole, { dryRun: true }), refusals: [] };
   } catch (error) {
-    const refusals = error instanceof KubectlError ? readRefusals(error, whole) : [];
+    const refusals = error instanceof ApiError ? readRefusals(error, whole) : [];
     if (refusals.length === 0) throw error;
     const rest = await tryWhole(
       kubectl,

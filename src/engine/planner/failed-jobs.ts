@@ -2,9 +2,8 @@ import { jobLabel, provisionalJobName } from "../../plan/jobs/index.ts";
 import { withoutKeys } from "../../plan/util/index.ts";
 import { lastLinesAnnotation } from "../diagnosis/job-failure.ts";
 import { appliersOf } from "../inventory/adopt.ts";
-import { hasReason, isForbidden, type Kubectl, KubectlError } from "../kubernetes/kubectl.ts";
+import { hasReason, isForbidden, type Kubectl, ApiError } from "../kubernetes/kubectl.ts";
 import { annotationsOf, servingKinds, specOf, templateOf, trueCondition } from "../kubernetes/live-fields.ts";
-import { getItems } from "../kubernetes/read-objects.ts";
 import { newestFirst } from "../kubernetes/workload-pods.ts";
 import { diffObjects } from "../runtime/object-diff.ts";
 import { type DesiredObject, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
@@ -58,9 +57,9 @@ export const isUnnamed = ({ metadata }: KubeObject): boolean =>
   metadata.name === provisionalJobName(metadata.labels?.[jobLabel] ?? "");
 
 async function latestRun(kubectl: Kubectl, { metadata }: KubeObject, job: string): Promise<KubeObject | undefined> {
-  const args = ["jobs", "-n", metadata.namespace ?? "default", "-l", `${jobLabel}=${job}`, "--show-managed-fields"];
+  const selection = { namespace: metadata.namespace ?? "default", labels: `${jobLabel}=${job}` };
   // After a failed deployment, the Job that succeeded before it still exists.
-  return newestFirst(await getItems(kubectl, args))[0];
+  return newestFirst(await kubectl.list("jobs", selection, { managedFields: true }))[0];
 }
 
 /** The changes of a job's settings that are not in its Job: its permissions, its allowed connections, and what its pods read. */
@@ -90,7 +89,7 @@ async function differs(kubectl: Kubectl, desired: KubeObject, failed: KubeObject
     const [outcome = failed] = await kubectl.apply([trial], { dryRun: true });
     return diffObjects(comparable(failed), comparable(outcome)).length > 0;
   } catch (error) {
-    if (!(error instanceof KubectlError)) throw error;
+    if (!(error instanceof ApiError)) throw error;
     // An invalid Job differs from one that exists, and its creation reports the reason. A full quota says nothing.
     return !isForbidden(error);
   }
@@ -98,11 +97,9 @@ async function differs(kubectl: Kubectl, desired: KubeObject, failed: KubeObject
 
 /** Deletes a Job with its pods, unless someone else has already started another one under its name. */
 export async function deleteJob(kubectl: Kubectl, job: KubeObject, timeoutSeconds: number): Promise<void> {
-  const { name, namespace, uid } = job.metadata;
-  const options = { apiVersion: "v1", kind: "DeleteOptions", propagationPolicy: "Foreground", preconditions: { uid } };
-  const path = `/apis/batch/v1/namespaces/${namespace}/jobs/${name}`;
-  await kubectl.call(["delete", "--raw", path, "-f", "-"], { input: JSON.stringify(options) }).catch((error) => {
-    if (!hasReason(error, "Conflict", "NotFound")) throw error;
+  const options = { propagationPolicy: "Foreground", preconditions: { uid: job.metadata["uid"] } } as const;
+  await kubectl.delete("jobs", job.metadata, options).catch((error: unknown) => {
+    if (!hasReason(error, "Conflict")) throw error;
   });
   await kubectl.waitUntilGone([identityOf(job)], timeoutSeconds);
 }

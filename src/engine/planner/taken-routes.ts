@@ -2,7 +2,7 @@ import { ownerLabel, stackLabel } from "../../../components/platform/stack-label
 import { overlapOf, type RouteClaim, routeClaims } from "../../plan/ingress/index.ts";
 import { valueAt } from "../../plan/util/index.ts";
 import { isOurs, type StackHome } from "../inventory/stack-home.ts";
-import { getPermitted, type KubectlCaller } from "../kubernetes/read-objects.ts";
+import { getPermitted, type KubectlReader } from "../kubernetes/read-objects.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 import type { ObjectChange } from "./changes.ts";
 import { annotationsOf } from "../kubernetes/live-fields.ts";
@@ -27,7 +27,7 @@ const isAmong = (claim: RouteClaim, claims: readonly RouteClaim[]): boolean =>
  * @throws if a new route would take the requests of another stack
  */
 export async function refuseTakenRoutes(
-  kubectl: KubectlCaller,
+  kubectl: KubectlReader,
   home: StackHome,
   changes: readonly Pick<ObjectChange, "object" | "live">[],
 ): Promise<void> {
@@ -35,13 +35,13 @@ export async function refuseTakenRoutes(
     routeClaims(object).flatMap((claim) => (live && isAmong(claim, routeClaims(live)) ? [] : { claim, object })),
   );
   if (added.length === 0) return;
-  const list = async (kind: string) =>
-    (await getPermitted(kubectl, [kind, "--all-namespaces", "-l", stackLabel])) ?? [];
-  const routes = (await Promise.all(["ingresses", "httproutes.gateway.networking.k8s.io"].map(list))).flat();
+  const types = ["ingresses", "httproutes.gateway.networking.k8s.io"] as const;
+  const lists = await Promise.all(types.map((type) => getPermitted(kubectl, type, { labels: stackLabel })));
+  const routes = lists.flatMap((items) => items ?? []);
   const others = routes.filter(({ metadata }) => !isOurs(metadata.labels, home));
   if (others.length === 0) return;
   const own = routes.filter((route) => !others.includes(route)).flatMap(routeClaims);
-  const classes = (await getPermitted(kubectl, ["ingressclasses"])) ?? [];
+  const classes = (await getPermitted(kubectl, "ingressclasses")) ?? [];
   const traefik = classes
     .filter((item) => String(valueAt(item, ["spec", "controller"])).startsWith("quorum.dev/"))
     .map(({ metadata }) => metadata.name);

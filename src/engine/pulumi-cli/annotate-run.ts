@@ -1,6 +1,6 @@
 import { present } from "../../plan/util/index.ts";
 import { reappliedAnnotation, type RunAnnotations } from "../../program/run-annotations.ts";
-import { managersOf } from "../inventory/adopt.ts";
+import { managersOf } from "../kubernetes/managed-fields.ts";
 import { annotationsOf, servingKinds } from "../kubernetes/live-fields.ts";
 import { readinessOf } from "../kubernetes/readiness.ts";
 import type { ObjectChange } from "../planner/changes.ts";

@@ -167,8 +167,7 @@ export async function findWorkloads(
     const namespaces = new Set(
       objects.flatMap(({ object }) => (servingKinds.has(object.kind) ? (object.metadata.namespace ?? []) : [])),
     );
-    const names = kinds.map(({ kind }) => `${kind.toLowerCase()}s`).join();
-    return (await Promise.all([...namespaces].map((namespace) => getMany(kubectl, names, namespace, selector)))).flat();
+    return (await Promise.all([...namespaces].map((namespace) => getMany(kubectl, kinds, namespace, selector)))).flat();
   });
   return found.filter(({ metadata }) => isOurs(metadata.labels, home) && metadata["ownerReferences"] === undefined);
 }

@@ -112,17 +112,7 @@ async function failUnstarted(
     const now = performance.now();
     if (isRunning || pullText(job, pulls) !== undefined || !idleSince.has(uid)) idleSince.set(uid, now);
     if (now - (idleSince.get(uid) ?? now) < startSeconds * 1000) continue;
-    const patch = JSON.stringify({ spec: { activeDeadlineSeconds: startSeconds } });
-    await kubectl.call([
-      "patch",
-      "job",
-      name,
-      "-n",
-      namespace,
-      "--type=merge",
-      "--field-manager=quorum-job-run",
-      "-p",
-      patch,
-    ]);
+    const patch = { spec: { activeDeadlineSeconds: startSeconds } };
+    await kubectl.patch("jobs", { namespace, name }, patch, { manager: "quorum-job-run" });
   }
 }

@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { reappliedAnnotation } from "../../program/run-annotations.ts";
-import { appliersOf, handToPulumi, managersOf, replaceAll, transferFields } from "../inventory/adopt.ts";
+import { appliersOf, handToPulumi, replaceAll, transferFields } from "../inventory/adopt.ts";
 import { type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
+import { managersOf } from "../kubernetes/managed-fields.ts";
 import { withContent } from "../kubernetes/last-good.ts";
 import { annotationsOf, specOf, withTemplate } from "../kubernetes/live-fields.ts";
 import type { ObjectChange } from "../planner/changes.ts";

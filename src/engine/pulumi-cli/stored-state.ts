@@ -53,7 +53,7 @@ export async function replaceCredential(onStack: OnStack, settings: PulumiSettin
 }
 
 const isAccepted = (kubeconfig: string): Promise<boolean> =>
-  withCluster({ kubeconfig }, (kubectl) => kubectl.call(["get", "--raw", "/api/v1/namespaces/kube-system"])).then(
+  withCluster({ kubeconfig }, (kubectl) => kubectl.read("/api/v1/namespaces/kube-system")).then(
     () => true,
     () => false,
   );

@@ -7,8 +7,8 @@ import { containerOf, podSpecOf, servingKinds, templateOf } from "../kubernetes/
 import { getPermitted } from "../kubernetes/read-objects.ts";
 import { newestFirst, podsOf, readyContainers, revisionOf, selects } from "../kubernetes/workload-pods.ts";
 import type { ObjectChange } from "../planner/changes.ts";
-import { identityOf, keyOf, type KubeObject, namespaceFlags } from "../runtime/objects.ts";
-import { KubectlError } from "../../system/kubectl-errors.ts";
+import { identityOf, keyOf, type KubeObject, commonNamespace } from "../runtime/objects.ts";
+import { ApiError } from "../../system/kube-api/api-error.ts";
 
 /** A workload whose pods answered before the run. */
 interface Watched {
@@ -128,7 +128,9 @@ export class AnswerWatch {
 
   async #pods(all: readonly Pick<Watched, "workload">[]): Promise<KubeObject[]> {
     if (all.length === 0) return [];
-    const pods = await getPermitted(this.#kubectl, ["pods", ...namespaceFlags(all.map(({ workload }) => workload))]);
+    const pods = await getPermitted(this.#kubectl, "pods", {
+      namespace: commonNamespace(all.map(({ workload }) => workload)),
+    });
     return (pods ?? []).filter((pod) => pod.metadata.deletionTimestamp === undefined);
   }
 
@@ -182,11 +184,19 @@ function newPods(
 
 /** The account that has recorded an answer may have had more rights than this one, whose requests would all look unanswered. */
 function mayForward(kubectl: Kubectl, { namespace }: VisitorRequest): Promise<boolean> {
-  return kubectl.call(["auth", "can-i", "create", "pods", "--subresource=portforward", "-n", namespace]).then(
-    () => true,
-    (error: unknown) => {
-      if (!(error instanceof KubectlError)) throw error;
-      return false;
-    },
-  );
+  const resourceAttributes = { verb: "create", resource: "pods", subresource: "portforward", namespace };
+  const review = {
+    apiVersion: "authorization.k8s.io/v1",
+    kind: "SelfSubjectAccessReview",
+    spec: { resourceAttributes },
+  };
+  return kubectl
+    .post<{ status?: { allowed?: boolean } }>("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", review)
+    .then(
+      ({ status }) => status?.allowed === true,
+      (error: unknown) => {
+        if (!(error instanceof ApiError)) throw error;
+        return false;
+      },
+    );
 }

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type Selector, selects } from "../../plan/objects/index.ts";
 import { listOf, mapOf } from "../../plan/util/index.ts";
 import { pause } from "../../system/process.ts";
-import type { Kubectl } from "../kubernetes/kubectl.ts";
+import type { Kubectl, ResourceType } from "../kubernetes/kubectl.ts";
 import { hasEnded, specOf } from "../kubernetes/live-fields.ts";
 import { getPermitted } from "../kubernetes/read-objects.ts";
 import { groupOf, identityOf, type KubeObject, type ObjectIdentity, ownersOf } from "../runtime/objects.ts";
@@ -25,11 +25,11 @@ interface Direction {
   readonly rules: readonly unknown[];
 }
 
-const resources: Readonly<Record<string, string>> = {
+const resources: Readonly<Record<string, ResourceType>> = {
   "networking.k8s.io/NetworkPolicy": "networkpolicies.networking.k8s.io",
   "security.istio.io/AuthorizationPolicy": "authorizationpolicies.security.istio.io",
 };
-const resourceOf = ({ apiVersion, kind }: Pick<ObjectIdentity, "apiVersion" | "kind">): string | undefined =>
+const resourceOf = ({ apiVersion, kind }: Pick<ObjectIdentity, "apiVersion" | "kind">): ResourceType | undefined =>
   resources[`${groupOf(apiVersion)}/${kind}`];
 
 /**
@@ -133,10 +133,10 @@ function copyOf({ apiVersion, kind, metadata }: KubeObject, spec: object, owner:
 export async function findCopies(kubectl: Kubectl, objects: readonly KubeObject[]): Promise<KubeObject[]> {
   const policies = objects.filter(resourceOf);
   if (policies.length === 0) return [];
-  const kinds = [...new Set(policies.map(resourceOf))].join();
+  const kinds = [...new Set(policies.flatMap((policy) => resourceOf(policy) ?? []))];
   const copies =
-    (await getPermitted(kubectl, [kinds, "-A", "-l", copyLabel])) ??
-    (await listBeside(kubectl, [kinds, "-l", copyLabel], policies));
+    (await getPermitted(kubectl, kinds, { labels: copyLabel })) ??
+    (await listBeside(kubectl, kinds, policies, copyLabel));
   const owns = ({ kind, metadata: { name, namespace = "default" } }: KubeObject, copy: KubeObject) =>
     kind === copy.kind && namespace === copy.metadata.namespace && ownersOf(copy)[0]?.name === name;
   return copies.filter((copy) => policies.some((policy) => owns(policy, copy)));
@@ -174,10 +174,13 @@ async function podsBeside(kubectl: Kubectl, objects: readonly KubeObject[]): Pro
 /** Lists in each namespace of these objects, as an account may not be allowed to list across all. */
 async function listBeside(
   kubectl: Kubectl,
-  args: readonly string[],
+  kinds: readonly ResourceType[],
   objects: readonly KubeObject[],
+  labels?: string,
 ): Promise<KubeObject[]> {
   const namespaces = new Set(objects.map(({ metadata }) => metadata.namespace ?? "default"));
-  const lists = await Promise.all([...namespaces].map((name) => getPermitted(kubectl, [...args, "-n", name])));
+  const lists = await Promise.all(
+    [...namespaces].map((namespace) => getPermitted(kubectl, kinds, { namespace, labels })),
+  );
   return lists.flatMap((items) => items ?? []);
 }

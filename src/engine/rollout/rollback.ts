@@ -129,8 +129,8 @@ export async function removeBadPods(kubectl: Kubectl, workload: KubeObject): Pro
   const { kind, metadata } = workload;
   const { updateRevision } = statusOf(workload);
   if (kind !== "StatefulSet" || updateRevision === undefined) return;
-  const selector = `controller-revision-hash=${updateRevision}`;
-  await kubectl.call(["delete", "pods", "-n", metadata.namespace ?? "default", "-l", selector, "--wait=false"]);
+  const labels = `controller-revision-hash=${updateRevision}`;
+  await kubectl.deleteAll("pods", { namespace: metadata.namespace ?? "default", labels });
 }
 
 function imagesOf(template: LivePodTemplate): string {

@@ -16,7 +16,7 @@ import { PageCheck, servesSite } from "./page-check.ts";
 import { LiveObjects } from "../kubernetes/kubectl.ts";
 import { servingKinds, templateOf } from "../kubernetes/live-fields.ts";
 import { readinessOf } from "../kubernetes/readiness.ts";
-import { NoResponseError } from "../../system/kubectl-errors.ts";
+import { NoResponseError } from "../../system/kube-api/api-error.ts";
 import { undoRun, type UndoSettings } from "./undo-run.ts";
 
 export interface GuardSettings extends Omit<UndoSettings, "before"> {
@@ -29,7 +29,8 @@ export function guardSettings(
   session: Session,
   access: KubectlTarget | undefined,
 ): Omit<GuardSettings, "kubectl" | "writer"> {
-  const { log, timeoutSeconds, hasTimeout, lacksTimeoutOption, services, offNodes, visitors, targets = [] } = session;
+  const { log, timeoutSeconds, hasTimeout, lacksTimeoutOption, services, visitors, targets = [] } = session;
+  const offNodes = session.offNodes ?? session.failingNodes;
   return {
     ...{ log, timeoutSeconds, hasTimeout, lacksTimeoutOption, services, offNodes, visitors },
     isTargeted: targets.length > 0,

@@ -1,4 +1,4 @@
-import { identityOf, keyOf, keyOfObject, type KubeObject, namespaceFlags } from "../runtime/objects.ts";
+import { identityOf, keyOf, keyOfObject, type KubeObject, commonNamespace } from "../runtime/objects.ts";
 import { podsOf, recentExit } from "../kubernetes/workload-pods.ts";
 import type { ObjectChange } from "../planner/changes.ts";
 import type { ReleaseHistory } from "../session/release-history.ts";
@@ -47,7 +47,7 @@ export async function readScope(
   const existing = workloads.flatMap(({ live }) => live ?? []);
   const isIdle = existing.length === 0 || changes.every(({ action }) => action === "same");
   // A container that crashes is ready again after each restart.
-  const pods = isIdle ? [] : ((await getPermitted(kubectl, ["pods", ...namespaceFlags(existing)])) ?? []);
+  const pods = isIdle ? [] : ((await getPermitted(kubectl, "pods", { namespace: commonNamespace(existing) })) ?? []);
   // A Cluster of CloudNativePG is never rolled back, but one that is down must not fail an unrelated run either.
   const clusters = changes.filter(({ object }) => isPostgresCluster(object));
   const down = keysOf(

@@ -1,4 +1,3 @@
-import { pause } from "../../system/process.ts";
 import { maskSecrets } from "../../system/secret-values.ts";
 import { list } from "../../plan/util/index.ts";
 import { subjectOf } from "../diagnosis/cause.ts";
@@ -14,18 +13,19 @@ import {
   identityOf,
   keyOf,
   type KubeObject,
-  namespaceFlags,
+  commonNamespace,
   type ObjectIdentity,
 } from "../runtime/objects.ts";
 import type { OneOffJobs } from "../planner/one-off.ts";
 import { hasReadiness, type ReadinessContext, readinessOf } from "../kubernetes/readiness.ts";
 import { hasRunningPod, isMigration } from "../kubernetes/migrations.ts";
-import { getItems, getPermitted } from "../kubernetes/read-objects.ts";
+import { getPermitted } from "../kubernetes/read-objects.ts";
 import { podsOf, recentExit } from "../kubernetes/workload-pods.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
 import { isTaskRunning, isTerminal, verboseOnly } from "../../system/progress.ts";
 import type { AnswerWatch } from "./answers.ts";
 import { reportReady, reportUnready, runsPods } from "./workload-tasks.ts";
+import { WatchedPause } from "../kubernetes/watched-pause.ts";
 import type { OffNodes } from "../kubernetes/off-nodes.ts";
 import { isPostgresCluster } from "../../plan/objects/index.ts";
 
@@ -104,6 +104,10 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
   let pulls: readonly Pull[] = [];
   const diagnosisOf = (object: KubeObject) =>
     diagnoses.find(({ workload }) => keyOf(identityOf(workload)) === keyOf(identityOf(object)));
+  using pauses = new WatchedPause(kubectl, ({ type, object }) => {
+    const { ready, failed = false } = readinessOf(object, context);
+    return type === "DELETED" || ready || failed;
+  });
   while (identities.length > 0) {
     settings.assertLease?.();
     const live = await pollObjects(identities, pulls, settings);
@@ -189,7 +193,8 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
     }
     identities = pending.map(({ object }) => identityOf(object));
     // Visitors get the errors of a failing release until it is rolled back.
-    await pause(erring.length > 0 ? 1000 : pollMilliseconds(now - started));
+    const watched = lacking.map(({ object }) => object);
+    await pauses.wait(watched, erring.length > 0 ? 1000 : pollMilliseconds(now - started));
   }
 }
 
@@ -225,7 +230,8 @@ async function restartedAmong(
   kubectl: Kubectl,
 ): Promise<Pending[]> {
   const again = ready.filter((object) => readyAt.has(keyOf(identityOf(object))));
-  const pods = again.length === 0 ? [] : ((await getPermitted(kubectl, ["pods", ...namespaceFlags(again)])) ?? []);
+  const pods =
+    again.length === 0 ? [] : ((await getPermitted(kubectl, "pods", { namespace: commonNamespace(again) })) ?? []);
   return ready.flatMap((object) => {
     const key = keyOf(identityOf(object));
     const since = readyAt.get(key);
@@ -273,7 +279,7 @@ export function pendingOf(live: readonly KubeObject[], context?: ReadinessContex
 }
 
 async function readContext(kubectl: Kubectl): Promise<ReadinessContext> {
-  const items = await getItems(kubectl, ["storageclasses"]);
+  const items = await kubectl.list("storageclasses");
   const late = items.filter((item) => item["volumeBindingMode"] === "WaitForFirstConsumer");
   return { lateBindingClasses: new Set(late.map(({ metadata }) => metadata.name)) };
 }

@@ -86,7 +86,7 @@ function nameUntilKnown({ type, inputs }: Registration): string | undefined {
   return typeof job === "string" ? provisionalJobName(job) : undefined;
 }
 
-/** The object for kubectl: without status, with Secrets in their stored form, and with a namespace where one is required. */
+/** The object for the API server: without status, with Secrets in their stored form, and with a namespace where one is required. */
 function toObject(resource: Registration): KubeObject {
   const inputs = withoutKeys(resource.inputs, "status");
   const name = nameUntilKnown(resource);

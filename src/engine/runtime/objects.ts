@@ -1,24 +1,8 @@
 import { clusterScopedGroups, groupOf, isClusterScoped, type ObjectIdentity } from "../../plan/objects/index.ts";
 import { stringsIn, valueAt } from "../../plan/util/index.ts";
+import type { KubeObject } from "../../system/kube-api/client.ts";
 
-/** A Kubernetes object, with the fields that the engine uses. */
-export interface KubeObject {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly metadata: {
-    readonly name: string;
-    readonly namespace?: string;
-    readonly labels?: Readonly<Record<string, string>>;
-    /** When its deletion was requested. */
-    readonly deletionTimestamp?: string;
-    /** Cleanup that must finish before the object is deleted. */
-    readonly finalizers?: readonly string[];
-    readonly [field: string]: unknown;
-  };
-  readonly [field: string]: unknown;
-}
-
-export { groupOf, isClusterScoped, type ObjectIdentity };
+export { groupOf, isClusterScoped, type KubeObject, type ObjectIdentity };
 
 type Owner = Readonly<Partial<Record<"uid" | "kind" | "name", string>>>;
 
@@ -27,10 +11,10 @@ export function ownersOf({ metadata }: KubeObject): readonly Owner[] {
   return (metadata["ownerReferences"] ?? []) as readonly Owner[];
 }
 
-/** kubectl flags that select the namespaces of these objects. */
-export function namespaceFlags(objects: readonly KubeObject[]): string[] {
+/** The namespace of these objects; undefined, which selects all, if they have several. */
+export function commonNamespace(objects: readonly KubeObject[]): string | undefined {
   const namespaces = [...new Set(objects.flatMap(({ metadata }) => metadata.namespace ?? []))];
-  return namespaces.length === 1 ? ["-n", ...namespaces] : ["-A"];
+  return namespaces.length === 1 ? namespaces[0] : undefined;
 }
 
 /** An object that the program declares. */

@@ -74,6 +74,18 @@ export function planWaves(objects: readonly DesiredObject[]): Wave[] {
   return waves.map((wave) => ({ objects: wave, gates: wave.filter((desired) => gates.has(desired)) }));
 }
 
+/** For the key of each object, a name that it shares only with objects that may be written at the same time. */
+export function stagesOf(waves: readonly Wave[]): Map<string, string> {
+  const nodes = placeNodes(linkNodes(waves.flatMap(({ objects }) => objects)));
+  return new Map(
+    nodes.map(({ desired: { key, object }, wave, level }) => [
+      key,
+      // Only an account that may bind any role can bind one that does not exist yet.
+      [wave, level, rankOf(object), object.kind.endsWith("RoleBinding")].join(),
+    ]),
+  );
+}
+
 /** Links each object to those that must exist before it. */
 export function linkNodes(objects: readonly DesiredObject[]): Node[] {
   const nodes = objects.map((desired): Node => ({ desired, before: new Set(), wave: 0, level: 0 }));

@@ -64,6 +64,8 @@ export interface Session {
   readonly ownHosts?: boolean;
   /** Set if the steps of the control plane are known to be unchanged, and its hosts are skipped. @default all hosts are needed */
   readonly offNodes?: OffNodes | undefined;
+  /** The same for a run that has reached all hosts, one of which may fail before it ends. */
+  readonly failingNodes?: OffNodes | undefined;
   /** Whether the program is known to run nothing on a host. @default false */
   readonly hasNoHostSteps?: boolean;
   /** For own servers: writes the user's kubeconfig, which takes the place of the step that prints one. @returns why there is none */

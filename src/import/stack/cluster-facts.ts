@@ -1,13 +1,14 @@
 import { randomBytes } from "node:crypto";
 import { readProjectFile } from "../../program/project/entry-point.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
-import { kubectl } from "../../local/tool-clusters.ts";
+import { probeCluster } from "../../local/tool-clusters.ts";
 import { existingPrometheus, type LivePrometheus } from "../../plan/monitoring/existing/index.ts";
-import { attempt, parseJson } from "../../plan/util/index.ts";
+import { attempt } from "../../plan/util/index.ts";
 import { machinePlatform } from "../../roots/platform.ts";
 import { labelOf } from "../project/label-names.ts";
 import type { ClusterChoice } from "./cluster-choice.ts";
 import { offerPath, parseOffer } from "../../program/cluster/read-offer.ts";
+import type { ResourceType } from "../../system/kube-api/resources.ts";
 
 /** Properties of a cluster that determine the settings of services. */
 interface ClusterCapabilities {
@@ -63,15 +64,15 @@ export function namespacePrefix(
 
 /** What the owner of a context's cluster runs for tenants; undefined also if it does not respond. */
 export async function findOffer(cluster: ClusterChoice): Promise<ClusterChoice["offer"]> {
-  const output = await get(cluster, ["--raw", offerPath]);
-  return attempt(() => parseOffer(output));
+  const output = await probeCluster(cluster, (kubectl) => kubectl.read(offerPath));
+  return attempt(() => parseOffer(output ?? ""));
 }
 
 /** Reads the cluster's nodes. If it does not respond, or does not allow it, nothing is assumed. */
 async function clusterCapabilities(cluster: ClusterChoice): Promise<ClusterCapabilities> {
   const [nodes, prometheuses] = await Promise.all([
     itemsOf<Node>(cluster, "nodes"),
-    itemsOf<LivePrometheus>(cluster, "prometheuses.monitoring.coreos.com", "--all-namespaces"),
+    itemsOf<LivePrometheus>(cluster, "prometheuses.monitoring.coreos.com"),
   ]);
   const platforms = nodes.flatMap(({ status }) => {
     const { operatingSystem: os, architecture } = status?.nodeInfo ?? {};
@@ -86,18 +87,13 @@ async function clusterCapabilities(cluster: ClusterChoice): Promise<ClusterCapab
 
 /** Whether the cluster already has namespaces with the stack's default names. If it does not respond, `preview` reports it. */
 async function hasNamespaces(cluster: ClusterChoice): Promise<boolean> {
-  const found = await get(cluster, ["namespaces", "apps", "monitoring", "--ignore-not-found", "--output=name"]);
-  return found.trim() !== "";
+  const found = await probeCluster(cluster, (kubectl) =>
+    Promise.all(["apps", "monitoring"].map((name) => kubectl.find("namespaces", { name }))),
+  );
+  return found?.some((namespace) => namespace !== undefined) === true;
 }
 
-export async function itemsOf<Item>(cluster: ClusterChoice, ...resource: string[]): Promise<readonly Item[]> {
-  const output = await get(cluster, [...resource, "--output=json"]);
-  return attempt(() => (parseJson(output, "kubectl's output") as { readonly items?: readonly Item[] }).items) ?? [];
-}
-
-/** The output of `kubectl get`; empty if it fails. */
-async function get({ context, kubeconfig }: ClusterChoice, words: readonly string[]): Promise<string> {
-  const access = [...(kubeconfig === undefined ? [] : ["--kubeconfig", kubeconfig]), "--context", context];
-  const result = await kubectl([...access, "get", ...words, "--request-timeout=5s"]);
-  return result?.code === 0 ? result.stdout : "";
+/** All objects of a type; none if they cannot be read. */
+export async function itemsOf<Item>(cluster: ClusterChoice, type: ResourceType): Promise<readonly Item[]> {
+  return (await probeCluster(cluster, (kubectl) => kubectl.list<Item>(type))) ?? [];
 }

@@ -16,7 +16,8 @@ export async function revokeStateCredential(run: Run, kubectl: Kubectl): Promise
       `Pulumi's state of stack ${stack.name} has a new token, and the account of those in its history and its copies is deleted`,
     );
   } else {
-    await kubectl.call(["delete", "serviceaccount,secret", stateAccount, "-n", "kube-system", "--ignore-not-found"]);
+    for (const type of ["serviceaccounts", "secrets"] as const)
+      await kubectl.delete(type, { namespace: "kube-system", name: stateAccount }, { wait: true });
     log(
       `the direct engine deploys stack ${stack.name}, and the account of an earlier Pulumi state's tokens is deleted`,
     );

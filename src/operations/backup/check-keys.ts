@@ -1,6 +1,6 @@
 import { unescape } from "node:querystring";
 import type { Config } from "../../config/parse.ts";
-import { type Kubectl, KubectlError } from "../../engine/kubernetes/kubectl.ts";
+import { type Kubectl, ApiError } from "../../engine/kubernetes/kubectl.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
 import { archiveStoreName, etcdJobsOf } from "../../plan/control-plane/etcd-jobs/index.ts";
 import { volumeBackupName, type VolumeBackupPlan } from "../../plan/platform/index.ts";
@@ -92,8 +92,8 @@ const dangers: Readonly<Record<Exclude<KeyTrial["result"], "refused" | "unknown"
 async function checkKey({ kubectl, options }: KeyCheck, key: DeployedKey, log: Log): Promise<void> {
   const subject = `the key of ${key.section}`;
   const unknown = `it is unknown whether ${subject} can destroy the backups`;
-  const secret = await getOne(kubectl, "secret", key.namespace, key.secret).catch((error: unknown) => {
-    if (!(error instanceof KubectlError)) throw error;
+  const secret = await getOne(kubectl, "secrets", key.namespace, key.secret).catch((error: unknown) => {
+    if (!(error instanceof ApiError)) throw error;
     log(`${unknown}, as Secret ${key.namespace}/${key.secret} cannot be read`);
     return undefined;
   });

@@ -34,25 +34,26 @@ export async function runDrill(
   const started = await startTask(kubectl, { cronJob, mode: "drill", job, canJoin }, options);
   const { name, ownerReferences, creationTimestamp } = started.metadata;
   const change = async (metadata: object): Promise<void> => {
-    const args = ["patch", "job", name, "-n", namespace, "--type=merge", "-p", JSON.stringify({ metadata })];
-    await kubectl.call(args, { evenIfInterrupted: true }).catch((error: unknown) => {
-      if (!hasReason(error, "NotFound")) throw error;
-    });
+    await kubectl
+      .patch("jobs", { name, namespace }, { metadata }, { evenIfInterrupted: true })
+      .catch((error: unknown) => {
+        if (!hasReason(error, "NotFound")) throw error;
+      });
   };
   try {
     if (ownerReferences) await change({ ownerReferences: null });
     else if (name !== job.metadata.name) await change({ annotations: { [joinedAnnotation]: "true" } });
     const end = await waitForVolumeJob(kubectl, started, options);
-    const ended = (await getOne(kubectl, "job", namespace, name)) ?? started;
+    const ended = (await getOne(kubectl, "jobs", namespace, name)) ?? started;
     if (joinedAnnotation in annotationsOf(ended)) await pause(readMilliseconds);
     if (end.succeeded) await change(ownedBy(cronJob));
-    else await kubectl.call(["delete", "job", name, "-n", namespace, "--ignore-not-found"]);
+    else await kubectl.delete("jobs", { name, namespace }, { wait: true });
     return end;
   } catch (error) {
     if (error instanceof JobDeletedError) {
       // The controller deletes the Job before it records the success.
       await pause(2000);
-      const present = await getOne(kubectl, "cronjob", namespace, cronJob.metadata.name);
+      const present = await getOne(kubectl, "cronjobs", namespace, cronJob.metadata.name);
       if (hasSucceededSince(present, creationTimestamp as string)) return { succeeded: true, exitCode: 0, lines: [] };
     } else await change(ownedBy(cronJob));
     throw error;
@@ -108,5 +109,5 @@ export async function hasFirstDrillFailed(kubectl: Kubectl, cronJob: KubeObject)
   if (since === undefined || hasSucceededSince(cronJob, since)) return false;
   if ((await activeRuns(kubectl, cronJob, "drill")).length > 0) return false;
   // It may have ended a moment ago.
-  return !hasSucceededSince(await getOne(kubectl, "cronjob", namespace, name), since);
+  return !hasSucceededSince(await getOne(kubectl, "cronjobs", namespace, name), since);
 }

@@ -5,6 +5,7 @@ import { scriptCommand } from "../../../components/platform/backup-pods.ts";
 import { specOf, templateOf } from "../../engine/kubernetes/live-fields.ts";
 import type { VolumeBackupPlan } from "../../plan/platform/index.ts";
 import { parseJson, shellQuote, withoutKeys } from "../../plan/util/index.ts";
+import type { ContainerName } from "../../system/kube-api/client.ts";
 import { printLine, printToStderr } from "../../system/output.ts";
 import { endOf, refuseIfInterrupted } from "../../system/process.ts";
 import { workingDirectory } from "../../system/user-path.ts";
@@ -32,9 +33,6 @@ interface StoredDump {
   readonly bytes: number;
 }
 
-/** The arguments of kubectl that run a command in the pod. */
-type InPod = (...command: string[]) => string[];
-
 const endings: Readonly<Record<string, string>> = { mongodb: "archive", custom: "dump" };
 
 /** Downloads the dump of a snapshot through a pod of its backup, which has the store's credentials. */
@@ -52,11 +50,11 @@ export async function fetchDump(run: BackupRun, { snapshot, to = workingDirector
   try {
     const pod = await runningPod(kubectl, namespace, name, options);
     const container = templateOf(job).spec?.containers[0]?.name ?? "";
-    const inPod: InPod = (...command) => ["exec", "-n", namespace, pod, "-c", container, "--", ...command];
-    const dump = await describeDump(run, inPod);
+    const source = { name: pod, namespace, container };
+    const dump = await describeDump(run, source);
     const ending = endings[dump.database] ?? "sql";
     const file = isDirectory ? join(to, `${dump.repository}.${dump.snapshot.slice(0, 8)}.${ending}`) : to;
-    await writeWhole(file, (handle) => download(run, { each, dump, inPod }, handle));
+    await writeWhole(file, (handle) => download(run, { each, dump, source }, handle));
     printLine(
       `${resolve(file)} has the dump of snapshot ${dump.snapshot.slice(0, 8)}, of ${dump.time} UTC (${amountOf(dump.bytes)})`,
     );
@@ -67,9 +65,8 @@ export async function fetchDump(run: BackupRun, { snapshot, to = workingDirector
     printLine("  to recover one table: docs/apps/dumps.md#recover-one-table");
     return 0;
   } finally {
-    const remove = ["delete", "job", name, "-n", namespace, "--ignore-not-found", "--wait=false"];
     // A lost connection must not hide why the download has failed.
-    await kubectl.call(remove, { evenIfInterrupted: true }).catch(() => undefined);
+    await kubectl.delete("jobs", { name, namespace }, { evenIfInterrupted: true }).catch(() => undefined);
   }
 }
 
@@ -105,10 +102,8 @@ async function writeWhole(file: string, write: (handle: FileHandle) => Promise<v
   }
 }
 
-async function describeDump({ kubectl, options }: BackupRun, inPod: InPod): Promise<StoredDump> {
-  const output = await kubectl.call(inPod(...scriptCommand("describe_dump")), {
-    timeoutSeconds: options.timeoutSeconds,
-  });
+async function describeDump({ kubectl }: BackupRun, source: ContainerName): Promise<StoredDump> {
+  const output = await kubectl.exec(source, scriptCommand("describe_dump"));
   const lines = output.trimEnd().split("\n");
   for (const warning of lines.slice(0, -1)) printToStderr(warning);
   return parseJson(lines.at(-1) ?? "", "the description of the dump") as StoredDump;
@@ -117,17 +112,27 @@ async function describeDump({ kubectl, options }: BackupRun, inPod: InPod): Prom
 interface Download {
   readonly each: VolumeBackupPlan;
   readonly dump: StoredDump;
-  readonly inPod: InPod;
+  readonly source: ContainerName & { readonly namespace: string; readonly container: string };
 }
 
 /** Only the number of bytes counts, as kubectl can succeed after a lost connection. restic verifies what it writes. */
 async function download(
   { kubectl, options }: BackupRun,
-  { each, dump, inPod }: Download,
+  { each, dump, source }: Download,
   file: FileHandle,
 ): Promise<void> {
   if (dump.bytes === 0) return;
-  const child = kubectl.start(inPod(...scriptCommand("send_dump", dump.repository, dump.snapshot)));
+  const command = scriptCommand("send_dump", dump.repository, dump.snapshot);
+  const child = kubectl.program.start([
+    "exec",
+    "-n",
+    source.namespace,
+    source.name,
+    "-c",
+    source.container,
+    "--",
+    ...command,
+  ]);
   const ended = endOf(child);
   const startedAt = performance.now();
   let [received, receivedAt] = [0, startedAt];
@@ -152,7 +157,9 @@ async function download(
         `the download has ${hasTimeout ? "not finished after" : "made no progress for"} ${timeoutSeconds} s (${state()}), so no file is written; ${hasTimeout ? "run the command without --timeout" : "check the store, and run the command again"}`,
       );
     printToStderr(`${nameOf(each)}: downloaded ${state()}`);
-    await kubectl.call(inPod("touch", "/tmp/wanted"), { signal: AbortSignal.timeout(30_000) }).catch(() => undefined);
+    await kubectl
+      .exec(source, ["touch", "/tmp/wanted"], { signal: AbortSignal.timeout(30_000) })
+      .catch(() => undefined);
   };
   await watching(receive(), report).finally(() => child.kill());
 }

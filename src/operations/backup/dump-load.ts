@@ -83,8 +83,11 @@ async function saveFiles(load: DumpLoad): Promise<string[]> {
     return end.report ? [`to go back: npx quorum ${restore} --overwrite --yes --stack ${options.stack}`] : [];
   } finally {
     // It must not go on reading the files of a server that runs again.
-    const remove = ["delete", "job", name, "-n", namespace, "--ignore-not-found", "--cascade=foreground"];
-    await kubectl.call(remove, { evenIfInterrupted: true });
+    await kubectl.delete(
+      "jobs",
+      { name, namespace },
+      { propagationPolicy: "Foreground", wait: true, evenIfInterrupted: true },
+    );
   }
 }
 
@@ -96,15 +99,15 @@ async function attempt(load: DumpLoad, step: Step, isSecond: boolean): Promise<S
   failIfRefused(await step("measure"));
   const pod = serverPodName(claim);
   try {
-    await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(serverPod(load)) });
+    await kubectl.create(serverPod(load));
     const host = await watching(awaitServer(load, pod), () => printToStderr(`${name}: starting a server on the copy`));
     const result = await send(load, step, loadScript(load, host, isSecond));
     if (result.code !== 0) {
       refuseIfInterrupted();
-      await refuseEndedServer(load, await getOne(kubectl, "pod", namespace, pod));
+      await refuseEndedServer(load, await getOne(kubectl, "pods", namespace, pod));
       return result;
     }
-    await kubectl.call(["delete", "pod", pod, "-n", namespace, "--wait=false"]);
+    await kubectl.delete("pods", { name: pod, namespace });
     await watching(awaitRemoval(load, pod), () => printToStderr(`${name}: the server writes its data and stops`));
     return result;
   } finally {
@@ -136,7 +139,10 @@ export function loadScript(
 async function send(load: DumpLoad, step: Step, script: string): Promise<StepResult> {
   const { kubectl, namespace, claim, name, dump } = load;
   const inServer = (command: string, input: Readable): Promise<StepResult> =>
-    kubectl.exec([serverPodName(claim), "-n", namespace, "-c", serverContainer, "--", "sh", "-c", command], input);
+    kubectl.program.pipe(
+      [serverPodName(claim), "-n", namespace, "-c", serverContainer, "--", "sh", "-c", command],
+      input,
+    );
   const written = await inServer(`cat >${workPath}/fill.sh`, Readable.from([script]));
   if (written.code !== 0) return written;
   let sent = 0;
@@ -158,7 +164,7 @@ async function awaitServer(load: DumpLoad, name: string): Promise<string> {
   const { kubectl, namespace, options } = load;
   const startedAt = performance.now();
   for (; ; await pause(500)) {
-    const pod = await getOne(kubectl, "pod", namespace, name);
+    const pod = await getOne(kubectl, "pods", namespace, name);
     const { phase, podIP, conditions = [], containerStatuses = [] } = statusOf(pod);
     const server = containerStatuses.find((status) => status.name === serverContainer);
     if (server?.ready === true && podIP !== undefined) return podIP;
@@ -178,12 +184,12 @@ async function refuseEndedServer(load: DumpLoad, pod: KubeObject | undefined): P
   const { phase, message, initContainerStatuses = [], containerStatuses = [] } = statusOf(pod);
   if (phase !== "Failed" && phase !== "Succeeded") return;
   const last = [...initContainerStatuses, ...containerStatuses].findLast(({ state }) => state?.terminated);
-  const logs = ["logs", pod.metadata.name, "-n", load.namespace, "-c", last?.name ?? serverContainer, "--tail=10"];
-  const output = lastLines(await load.kubectl.call(logs).catch(() => ""), 10);
+  const container = { name: pod.metadata.name, namespace: load.namespace, container: last?.name ?? serverContainer };
+  const output = lastLines(await load.kubectl.logs(container, { tailLines: 10 }).catch(() => ""), 10);
   const reason = message ?? last?.state?.terminated?.reason ?? phase;
   throw unchanged(load, [`the server on the copy of the volume ended (${reason})`, ...output].join("\n  "));
 }
 
 async function awaitRemoval({ kubectl, namespace }: DumpLoad, name: string): Promise<void> {
-  while ((await getOne(kubectl, "pod", namespace, name)) !== undefined) await pause(500);
+  while ((await getOne(kubectl, "pods", namespace, name)) !== undefined) await pause(500);
 }

@@ -120,14 +120,17 @@ export async function fetchArchive(
     for (const file of [`${archive}.json`, archive]) {
       const target = join(to, file);
       const cat = ["node", "/opt/etcd-care/backup.mjs", "cat", file];
-      await kubectl.save(["exec", "-n", namespace, pod, "-c", etcdJobNames.backup, "--", ...cat], `${target}.part`);
+      await kubectl.program.save(
+        ["exec", "-n", namespace, pod, "-c", etcdJobNames.backup, "--", ...cat],
+        `${target}.part`,
+      );
       if (file === archive) await refuseDamaged(`${target}.part`, describedFile(target));
       renameSync(`${target}.part`, target);
     }
     printLine(resolve(to, archive));
     return 0;
   } finally {
-    await kubectl.call(["delete", "job", jobName, "-n", namespace, "--wait=false"]);
+    await kubectl.delete("jobs", { name: jobName, namespace });
   }
 }
 
@@ -149,7 +152,7 @@ async function startJob(
   const namespace = config.namespaces.agents;
   if (etcdJobsOf(config.controlPlane)[task] === undefined)
     throw new Error(`this stack has no ${cronJob}; set quorum:controlPlane.etcd.${task}`);
-  const found = await getOne(kubectl, "cronjob", namespace, cronJob);
+  const found = await getOne(kubectl, "cronjobs", namespace, cronJob);
   if (found === undefined)
     throw new Error(`CronJob ${namespace}/${cronJob} does not exist in the cluster; create it with npx quorum up`);
   const request = JSON.stringify({ task, args });
@@ -164,6 +167,6 @@ async function startJob(
     ...spec,
     containers: spec.containers.map((each) => ({ ...each, command: [...(each.command ?? []), ...args] })),
   }));
-  await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(job) });
+  await kubectl.create(job);
   return job;
 }

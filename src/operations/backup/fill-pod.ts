@@ -51,33 +51,33 @@ export async function removePod(
   { kubectl, namespace }: Pick<WorkloadRun, "kubectl" | "namespace">,
   ...names: string[]
 ): Promise<void> {
-  const args = ["delete", "pod", ...names, "-n", namespace, "--ignore-not-found", "--grace-period=1"];
-  await kubectl.call(args, { evenIfInterrupted: true });
+  const options = { gracePeriodSeconds: 1, wait: true, evenIfInterrupted: true };
+  await Promise.all(names.map((name) => kubectl.delete("pods", { name, namespace }, options)));
 }
 
 /** Runs a step of the script in the pod. */
 export type Step = (
   name: "check" | "copy" | "create" | "duplicate" | "measure" | "place" | "clean",
   input?: Readable,
-) => ReturnType<Kubectl["exec"]>;
+) => ReturnType<Kubectl["program"]["pipe"]>;
 
 /** Writes the new data beside the present ones. */
 type Stage<Result> = (step: Step) => Promise<Result>;
 
 /** Replaces the files of an unused claim. @returns the result of `stage` */
 export async function replaceFiles<Result>(
-  run: WorkloadRun & { readonly kubectl: Kubectl },
+  run: WorkloadRun,
   copy: Copy,
   stage: Stage<Result>,
 ): Promise<Result | undefined> {
   const { kubectl, namespace } = run;
   const pod = podName(copy.claim);
   const step: Step = (name, input) =>
-    kubectl.exec([pod, "-n", namespace, "--", "sh", "-c", volumeFillScript, "fill", name], input);
+    kubectl.program.pipe([pod, "-n", namespace, "--", "sh", "-c", volumeFillScript, "fill", name], input);
   for (const [index, image] of copy.images.entries()) {
     const isLast = index === copy.images.length - 1;
     try {
-      await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(podOf(pod, namespace, image, copy)) });
+      await kubectl.create(podOf(pod, namespace, image, copy));
       if (!(await hasStarted(run, pod, isLast))) continue;
       const checked = await step("check");
       // The image has no tar.
@@ -158,9 +158,9 @@ function podOf(name: string, namespace: string, image: string, { claim, template
 /** Waits for a pod to run; false if its image has no shell. */
 async function hasStarted(run: WorkloadRun, name: string, isLast: boolean): Promise<boolean> {
   const { kubectl, namespace } = run;
-  const deadline = podDeadline(run, ["--field-selector", `metadata.name=${name}`]);
+  const deadline = podDeadline(run, { fields: `metadata.name=${name}` });
   for (;;) {
-    const pod = await getOne(kubectl, "pod", namespace, name);
+    const pod = await getOne(kubectl, "pods", namespace, name);
     const { phase, containerStatuses: [container] = [] } = statusOf(pod);
     if (phase === "Running") return true;
     const reason = container?.state?.waiting?.reason ?? container?.state?.terminated?.reason;

@@ -20,7 +20,7 @@ import { jobFromCronJob } from "../jobs/job-runs.ts";
 import { type BackupRun, cronJobOf, nameOf, namespaceOf, runTask, waitOptionsOf } from "./volume-backups.ts";
 import { uniqueName } from "./volume-jobs.ts";
 import { secondsBetween } from "../../engine/diagnosis/cause.ts";
-import { KubectlError } from "../../engine/kubernetes/kubectl.ts";
+import { ApiError } from "../../engine/kubernetes/kubectl.ts";
 import { createJob, hasSucceededSince, isActive } from "../jobs/live-runs.ts";
 import { checkArchiveKey, checkVolumeKey } from "./check-keys.ts";
 import { hasFirstDrillFailed, startFirstDrill } from "./drill-runs.ts";
@@ -73,9 +73,9 @@ async function runFirstArchive(run: FirstBackupRun): Promise<string[]> {
   if (etcdJobsOf(config.controlPlane).backup === undefined) return [];
   const namespace = config.namespaces.agents;
   const [cronJob, secret, claim] = await Promise.all([
-    getOne(kubectl, "cronjob", namespace, etcdJobNames.backup),
-    getOne(kubectl, "secret", namespace, archiveStoreName),
-    getOne(kubectl, "pvc", namespace, archiveStoreName),
+    getOne(kubectl, "cronjobs", namespace, etcdJobNames.backup),
+    getOne(kubectl, "secrets", namespace, archiveStoreName),
+    getOne(kubectl, "persistentvolumeclaims", namespace, archiveStoreName),
   ]);
   if (cronJob === undefined || entryOf(cronJob) !== undefined || specOf(cronJob)["suspend"] === true) return [];
   // The pod has the store, the recipients and the images. The Secret's UID keeps the hash from revealing its keys.
@@ -105,13 +105,17 @@ async function runFirstArchive(run: FirstBackupRun): Promise<string[]> {
   return [];
 }
 
-async function annotate({ kubectl }: FirstBackupRun, { metadata }: KubeObject, entry: string): Promise<void> {
-  const cronJob = ["cronjob", metadata.name, "-n", metadata.namespace ?? ""];
-  await kubectl.call(["annotate", ...cronJob, "--overwrite", entry], { evenIfInterrupted: true });
+async function annotate(
+  { kubectl }: FirstBackupRun,
+  { metadata }: KubeObject,
+  annotations: Readonly<Record<string, string>>,
+): Promise<void> {
+  const options = { manager: "kubectl-annotate", evenIfInterrupted: true };
+  await kubectl.patch("cronjobs", metadata, { metadata: { annotations } }, options);
 }
 
 const markVerified = (run: FirstBackupRun, cronJob: KubeObject, proof: string): Promise<void> =>
-  annotate(run, cronJob, `${verifiedAnnotation}=${proof}`);
+  annotate(run, cronJob, { [verifiedAnnotation]: proof });
 
 const markStarted = (
   run: FirstBackupRun,
@@ -119,7 +123,7 @@ const markStarted = (
   proof: string,
   { metadata }: KubeObject,
 ): Promise<void> =>
-  annotate(run, cronJob, `${startedAnnotation}=${proof} ${metadata.name} ${String(metadata["creationTimestamp"])}`);
+  annotate(run, cronJob, { [startedAnnotation]: `${proof} ${metadata.name} ${String(metadata["creationTimestamp"])}` });
 
 function startedOf(cronJob: KubeObject): Readonly<Record<"proof" | "job" | "since", string>> {
   const [proof = "", job = "", since = ""] = annotationsOf(cronJob)[startedAnnotation]?.split(" ") ?? [];
@@ -136,7 +140,7 @@ async function resumeOrStart(
   const started = startedOf(cronJob);
   const waiting = waitOptionsOf(run, name);
   const job =
-    started.job === "" ? undefined : await getOne(kubectl, "job", cronJob.metadata.namespace ?? "", started.job);
+    started.job === "" ? undefined : await getOne(kubectl, "jobs", cronJob.metadata.namespace ?? "", started.job);
   const isRunning = job !== undefined && isActive(job) && !(await removeIfStuck(kubectl, job, waiting));
   if (started.proof === proof) {
     if (hasSucceededSince(cronJob, started.since) || (job !== undefined && conditionsOf(job).includes("Complete")))
@@ -153,9 +157,9 @@ async function runFirstBackup(run: FirstBackupRun, each: VolumeBackupPlan): Prom
   const { kubectl, config, options, log } = run;
   const namespace = namespaceOf(config, each);
   const [cronJob, secret, claim] = await Promise.all([
-    getOne(kubectl, "cronjob", namespace, each.job),
-    getOne(kubectl, "secret", namespace, volumeBackupName),
-    getOne(kubectl, "pvc", namespace, each.claim),
+    getOne(kubectl, "cronjobs", namespace, each.job),
+    getOne(kubectl, "secrets", namespace, volumeBackupName),
+    getOne(kubectl, "persistentvolumeclaims", namespace, each.claim),
   ]);
   // After a handover, `up` deploys no objects: the cluster may still have the earlier settings.
   if (cronJob === undefined || entryOf(cronJob) !== undefined || each.isPaused === true) return {};
@@ -225,7 +229,7 @@ async function drillFirstBackup(
   const name = nameOf(each);
   const command = `npx quorum backup drill ${name} --stack ${options.stack}`;
   try {
-    const cronJob = await getOne(kubectl, "cronjob", namespaceOf(config, each), drill.job);
+    const cronJob = await getOne(kubectl, "cronjobs", namespaceOf(config, each), drill.job);
     if (cronJob === undefined) return;
     const backup = state && startedOf(await cronJobOf(run, each));
     if (backup && (await startFirstDrill(kubectl, cronJob, backup.since, state === "running" ? backup.job : undefined)))
@@ -235,7 +239,7 @@ async function drillFirstBackup(
         `warning: the drill of the first backup of ${name} has failed, so a restore may fail too; for the reason, run ${command}`,
       );
   } catch (error) {
-    if (!(error instanceof KubectlError)) throw error;
+    if (!(error instanceof ApiError)) throw error;
     log(`warning: the first backup of ${name} may have no drill (${error.message}); run ${command}`);
   }
 }

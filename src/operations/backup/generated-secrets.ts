@@ -2,18 +2,19 @@ import { randomText } from "../../../components/programs/generate-secrets.mjs";
 import type { Config } from "../../config/parse.ts";
 import type { DatabaseEngine } from "../../plan/images/index.ts";
 import { boundedName, generatedLabel, type GeneratedSecretSettings, volumeBackups } from "../../plan/platform/index.ts";
-import { didYouMean, list, mapOf, mapValues, parseJson } from "../../plan/util/index.ts";
+import { didYouMean, list, mapOf, mapValues } from "../../plan/util/index.ts";
 import { entryOf } from "../gitops/entries.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
-import { getMany, getOne, type KubectlCaller } from "../../engine/kubernetes/read-objects.ts";
+import { getMany, getOne } from "../../engine/kubernetes/read-objects.ts";
 import { readinessOf } from "../../engine/kubernetes/readiness.ts";
+import { restartWorkload } from "../../engine/kubernetes/restart.ts";
 import { pause } from "../../system/process.ts";
 import { templateOf } from "../../engine/kubernetes/live-fields.ts";
 import { usesSecret } from "./secret-usage.ts";
 import { printJson, printLine } from "../../system/output.ts";
 import { changePasswords, isChangeable, type SecretInNamespace, storedPasswords } from "./stored-passwords.ts";
 import type { StackArguments } from "../stack/run.ts";
-import { isForbidden, type Permission } from "../../engine/kubernetes/kubectl.ts";
+import { isForbidden, type Kubectl, type Permission } from "../../engine/kubernetes/kubectl.ts";
 import { restartPermissions } from "../../engine/kubernetes/require-access.ts";
 import { stackNamespaces } from "../records/plan-outline.ts";
 
@@ -21,7 +22,7 @@ type Strings = Readonly<Record<string, string>>;
 
 /** A stack's generated secrets, and a client for their cluster. */
 export interface SecretRun {
-  readonly kubectl: KubectlCaller;
+  readonly kubectl: Kubectl;
   readonly stack: string;
   readonly secrets: Readonly<Record<string, GeneratedSecretSettings>>;
   readonly namespaces: Readonly<Record<string, string>>;
@@ -35,11 +36,7 @@ export interface SecretRun {
 
 const pollMilliseconds = 500;
 
-export function secretRunOf(
-  config: Config,
-  kubectl: KubectlCaller,
-  { stack, timeoutSeconds }: StackArguments,
-): SecretRun {
+export function secretRunOf(config: Config, kubectl: Kubectl, { stack, timeoutSeconds }: StackArguments): SecretRun {
   const engines = volumeBackups(config.services).flatMap(({ service, dump }) =>
     typeof dump?.database === "string" ? [[service, dump.database] as const] : [],
   );
@@ -75,8 +72,7 @@ export async function rotateSecret(
 ): Promise<void> {
   const { kubectl, log } = run;
   const { namespace, settings } = find(run, name);
-  const existing = await kubectl.call(["get", "secret", name, "-n", namespace, "--ignore-not-found", "-o", "name"]);
-  if (existing.trim() === "")
+  if ((await getOne(kubectl, "secrets", namespace, name)) === undefined)
     throw new Error(
       `Secret ${namespace}/${name} does not exist yet; create it with npx quorum up --stack ${run.stack}`,
     );
@@ -94,7 +90,10 @@ export async function rotateSecret(
   // The only copy of a database's password must not be in this process.
   const pending = boundedName(`quorum-rotate-${name}`, 253);
   if (passwords.length > 0) {
-    data = { ...data, ...((await getOne(kubectl, "secret", namespace, pending))?.["data"] as typeof data | undefined) };
+    data = {
+      ...data,
+      ...((await getOne(kubectl, "secrets", namespace, pending))?.["data"] as typeof data | undefined),
+    };
     await writeSecret(kubectl, pending, namespace, data);
     await changePasswords(
       kubectl,
@@ -104,7 +103,7 @@ export async function rotateSecret(
     );
   }
   if (stored.length > 0 && nameClients !== undefined) {
-    const old = mapOf((await getOne(kubectl, "secret", namespace, name))?.["data"]);
+    const old = mapOf((await getOne(kubectl, "secrets", namespace, name))?.["data"]);
     const replaced = stored.map(({ key }) => key).filter((key) => key in old && old[key] !== data[key]);
     await nameClients(replaced.map((key) => Buffer.from(String(old[key]), "base64").toString()));
   }
@@ -113,7 +112,7 @@ export async function rotateSecret(
     log(`${item}/${name}: ${item === namespace ? `new values for ${list(keys)}` : "the same"}`);
   }
   const restarted = await restartUsers(run, inNamespaces);
-  if (passwords.length > 0) await kubectl.call(["delete", "secret", pending, "-n", namespace, "--ignore-not-found"]);
+  if (passwords.length > 0) await kubectl.delete("secrets", { name: pending, namespace }, { wait: true });
   await waitForRestarts(run, restarted);
 }
 
@@ -127,15 +126,9 @@ export async function rotationPermissions(run: SecretRun, name: string): Promise
 }
 
 /** @param data in Base64 */
-export async function writeSecret(
-  kubectl: KubectlCaller,
-  name: string,
-  namespace: string,
-  data: Strings,
-): Promise<void> {
-  const apply = ["apply", "--server-side", "--force-conflicts", "--field-manager=quorum-rotate", "-f", "-"];
+export async function writeSecret(kubectl: Kubectl, name: string, namespace: string, data: Strings): Promise<void> {
   const secret = { apiVersion: "v1", kind: "Secret", metadata: { name, namespace }, data };
-  await kubectl.call(apply, { input: JSON.stringify(secret) });
+  await kubectl.applyOne(secret, { manager: "quorum-rotate", force: true });
 }
 
 /** The namespace of a Secret, and those that have a copy, because their pods run with more privileges. */
@@ -171,8 +164,9 @@ export async function restartUsers(
     }
     // Flux reverts annotations of other managers, which would replace the pods twice.
     const byFlux = users.some((user) => entryOf(user)?.tool === "flux");
-    const manager = byFlux ? ["--field-manager=flux-client-side-apply"] : [];
-    await kubectl.call(["rollout", "restart", ...users.map(referenceOf), "-n", namespace, ...manager]);
+    await Promise.all(
+      users.map((user) => restartWorkload(kubectl, user, byFlux ? "flux-client-side-apply" : undefined)),
+    );
     log(`${list(users.map(referenceOf))}: ${users.length === 1 ? "its" : "their"} pods are being replaced`);
     restarted.push({ namespace, users });
   }
@@ -191,16 +185,15 @@ export async function listSecrets(
   values: readonly { readonly value: object; readonly line: string }[] = [],
 ): Promise<void> {
   const { kubectl, log, namespaces, secrets, stack } = run;
-  const found = [];
-  for (const [name, { keys, namespace: namespaceRole }] of Object.entries(secrets).sort(([a], [b]) =>
-    a < b ? -1 : 1,
-  )) {
+  const describe = async ([name, { keys, namespace: namespaceRole }]: [string, GeneratedSecretSettings]) => {
     const namespace = namespaces[namespaceRole] ?? namespaceRole;
-    const created = (await createdAt(kubectl, namespace, name)) ?? null;
+    const secret = await getOne(kubectl, "secrets", namespace, name);
+    const created = (secret?.metadata["creationTimestamp"] as string | undefined) ?? null;
     const usedBy = created === null ? [] : (await usersOf(kubectl, namespace, name)).map(referenceOf);
-    found.push({ namespace, name, keys, created, usedBy });
-  }
-  const unconfigured = await orphans(run);
+    return { namespace, name, keys, created, usedBy };
+  };
+  const sorted = Object.entries(secrets).sort(([a], [b]) => (a < b ? -1 : 1));
+  const [found, unconfigured] = await Promise.all([Promise.all(sorted.map(describe)), orphans(run)]);
   if (json) return printJson({ secrets: found, unconfigured, values: values.map(({ value }) => value) });
   for (const { line } of values) log(line);
   if (found.length === 0 && values.length === 0)
@@ -225,23 +218,14 @@ function find({ secrets, namespaces, stack }: SecretRun, name: string) {
   );
 }
 
-/** Only requests metadata: no value leaves the cluster. */
-async function createdAt(kubectl: KubectlCaller, namespace: string, name: string): Promise<string | undefined> {
-  const path = "jsonpath={.metadata.creationTimestamp}";
-  const response = await kubectl.call(["get", "secret", name, "-n", namespace, "--ignore-not-found", "-o", path]);
-  return response.trim() === "" ? undefined : response.trim();
-}
-
 /** The stack's labeled Secrets as `namespace/name`. An account that cannot list all namespaces gets those of `required`. */
 async function labelledSecrets({ kubectl, stack }: SecretRun, required: readonly string[]): Promise<string[]> {
-  const path = 'jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.name}{"\\n"}{end}';
-  const read = (...scope: string[]): Promise<string> =>
-    kubectl.call(["get", "secrets", ...scope, "-l", `${generatedLabel}=${stack}`, "-o", path]);
-  const response = await read("-A").catch(async (error: unknown) => {
+  const read = (namespace?: string) => kubectl.list("secrets", { namespace, labels: `${generatedLabel}=${stack}` });
+  const found = await read().catch(async (error: unknown) => {
     if (!isForbidden(error)) throw error;
-    return (await Promise.all(required.map((namespace) => read("-n", namespace)))).join("\n");
+    return (await Promise.all(required.map(read))).flat();
   });
-  return response.split("\n").filter((each) => each !== "");
+  return found.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
 }
 
 async function orphans(run: SecretRun): Promise<string[]> {
@@ -254,8 +238,8 @@ async function orphans(run: SecretRun): Promise<string[]> {
   return (await labelledSecrets(run, [namespaces["apps"] ?? "apps"])).filter((each) => !desired.includes(each));
 }
 
-async function usersOf(kubectl: KubectlCaller, namespace: string, ...secrets: string[]): Promise<KubeObject[]> {
-  const workloads = await getMany(kubectl, "deployments,statefulsets,daemonsets", namespace);
+async function usersOf(kubectl: Kubectl, namespace: string, ...secrets: string[]): Promise<KubeObject[]> {
+  const workloads = await getMany(kubectl, ["deployments", "statefulsets", "daemonsets"], namespace);
   return workloads.filter((each) => secrets.some((secret) => usesSecret(templateOf(each).spec, secret)));
 }
 
@@ -266,9 +250,11 @@ function referenceOf({ kind, metadata }: KubeObject): string {
 async function waitFor(run: SecretRun, namespace: string, users: readonly KubeObject[]): Promise<void> {
   const ends = performance.now() + run.timeoutSeconds * 1000;
   for (;;) {
-    const response = await run.kubectl.call(["get", ...users.map(referenceOf), "-n", namespace, "-o", "json"]);
-    const found = parseJson(response, "kubectl's output") as KubeObject & { readonly items?: KubeObject[] };
-    const waiting = (found.items ?? [found]).flatMap((each) => {
+    const found = await Promise.all(users.map((user) => run.kubectl.find(user, user.metadata)));
+    const waiting = users.flatMap((user, index) => {
+      const each = found[index];
+      if (each === undefined)
+        throw new Error(`${referenceOf(user)} in ${namespace} was deleted while its pods were being replaced`);
       const { ready, reason } = readinessOf(each);
       return ready ? [] : [`${referenceOf(each)}: ${reason}`];
     });

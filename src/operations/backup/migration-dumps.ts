@@ -47,8 +47,8 @@ export async function dumpBeforeMigrations(
   for (const each of new Map(all.map((item) => [`${item.place}/${item.claim}`, item])).values()) {
     const namespace = namespaceOf(config, each);
     const [cronJob, claim] = await Promise.all([
-      getOne(kubectl, "cronjob", namespace, each.job),
-      getOne(kubectl, "pvc", namespace, each.claim),
+      getOne(kubectl, "cronjobs", namespace, each.job),
+      getOne(kubectl, "persistentvolumeclaims", namespace, each.claim),
     ]);
     // No pod has used the claim yet, so it has no data.
     if (specOf(claim).volumeName === undefined) continue;

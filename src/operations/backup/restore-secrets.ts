@@ -61,7 +61,7 @@ export async function restoreSecrets(
   if (store !== undefined && backup.namespace === undefined)
     await restoreStore({ ...run, stack: run.options.stack, log: printLine }, store, policy === "all", passwords);
   for (const { name, keys } of secrets) {
-    const live = await getOne(run.kubectl, "secret", run.config.namespaces.apps, name);
+    const live = await getOne(run.kubectl, "secrets", run.config.namespaces.apps, name);
     const data = (live?.["data"] ?? {}) as Readonly<Record<string, string>>;
     const differing = keys.filter((key) => (saved.get(`${name}/${key}`) ?? data[key]) !== data[key]);
     if (differing.length === 0) continue;
@@ -95,7 +95,7 @@ export async function restoreSecrets(
   return { restarted: await restartUsers(secretRun, written), hasPassword };
 }
 
-/** The values of a backup in Base64, by `<secret>/<key>`. They are read through `kubectl exec`, so that they are in no log. */
+/** The values of a backup in Base64, by `<secret>/<key>`. They are read through an exec, so that they are in no log. */
 async function savedSecrets(
   run: BackupRun,
   backup: VolumeBackupPlan,
@@ -103,16 +103,13 @@ async function savedSecrets(
 ): Promise<ReadonlyMap<string, string>> {
   const { kubectl, namespace, options } = run;
   const job = volumeJob(await cronJobOf(run, backup), { mode: "hold", name: uniqueName(backup.job) });
-  await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(job) });
+  await kubectl.create(job);
   try {
     const pod = await runningPod(kubectl, namespace, job.metadata.name, options);
     const container = templateOf(job).spec?.containers[0]?.name ?? "";
     const command = scriptCommand("secrets", repository, secrets);
-    const text = await kubectl.call(["exec", "-n", namespace, pod, "-c", container, "--", ...command], {
-      timeoutSeconds: options.timeoutSeconds,
-    });
-    return parseSavedSecrets(text);
+    return parseSavedSecrets(await kubectl.exec({ name: pod, namespace, container }, command));
   } finally {
-    await kubectl.call(["delete", "job", job.metadata.name, "-n", namespace, "--wait=false"]);
+    await kubectl.delete("jobs", { name: job.metadata.name, namespace });
   }
 }

@@ -72,6 +72,6 @@ export async function removeIfStuck(
   const isLate = lines.length > 0 && secondsBetween(creationTimestamp as string) >= startSeconds;
   if (state !== "blocked" && !(state === "starting" && isLate)) return false;
   log?.(`replacing Job ${titleOf(job)}, whose pod does not start`);
-  await kubectl.call(["delete", "job", name, "-n", namespace, "--ignore-not-found", "--cascade=foreground"]);
+  await kubectl.delete("jobs", { name, namespace }, { propagationPolicy: "Foreground", wait: true });
   return true;
 }

@@ -1,4 +1,4 @@
-import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
+import type { Kubectl, Selection } from "../../engine/kubernetes/kubectl.ts";
 import { entryOf, isSyncedAutomatically } from "../gitops/entries.ts";
 import { getMany, getOne } from "../../engine/kubernetes/read-objects.ts";
 import { printLine } from "../../system/output.ts";
@@ -37,7 +37,7 @@ export interface StoppedWorkload {
 }
 
 export interface WorkloadRun {
-  readonly kubectl: Pick<Kubectl, "call">;
+  readonly kubectl: Kubectl;
   readonly namespace: string;
   readonly timeoutSeconds: number;
   /** Whether the timeout also applies while a backup reads a claim. @default false */
@@ -66,7 +66,7 @@ export async function findWorkload(
   kind: StoppedWorkload["kind"],
   name: string,
 ): Promise<StoppedWorkload> {
-  const object = await getOne(kubectl, kind, namespace, name);
+  const object = await getOne(kubectl, `${kind}s`, namespace, name);
   if (object === undefined)
     throw new Error(`${kind} ${namespace}/${name} does not exist in the cluster; create it with npx quorum up`);
   const { replicas = 1, persistentVolumeClaimRetentionPolicy: policy } = specOf(object);
@@ -138,10 +138,8 @@ async function recordClaims(
     [unfinishedAnnotation]: JSON.stringify(claims),
     ...(byFlux && { [reconciles]: "disabled" }),
   };
-  const patch = JSON.stringify({ metadata: { annotations }, spec: { replicas: 0 } });
-  await kubectl.call(["patch", kind, name, "-n", namespace, "--type", "merge", "-p", patch], {
-    evenIfInterrupted: true,
-  });
+  const patch = { metadata: { annotations }, spec: { replicas: 0 } };
+  await kubectl.patch(`${kind}s`, { name, namespace }, patch, { evenIfInterrupted: true });
 }
 
 /**
@@ -153,9 +151,9 @@ export async function startWorkload(run: WorkloadRun, workload: StoppedWorkload,
   const { kubectl, namespace, timeoutSeconds } = run;
   const { kind, name, replicas } = workload;
   await scaleBack(run, workload);
-  const deadline = podDeadline(run, ["-l", selectorOf(workload)]);
+  const deadline = podDeadline(run, { labels: selectorOf(workload) });
   for (;;) {
-    const { availableReplicas = 0 } = statusOf(await getOne(kubectl, kind, namespace, name));
+    const { availableReplicas = 0 } = statusOf(await getOne(kubectl, `${kind}s`, namespace, name));
     if (availableReplicas >= replicas) break;
     if (await deadline.isOver())
       throw new Error(
@@ -166,9 +164,9 @@ export async function startWorkload(run: WorkloadRun, workload: StoppedWorkload,
   printLine(`started ${replicas} pods of ${kind} ${name}`);
 }
 
-/** The deadline for pods of a run's namespace to start. @param selection the flags of `kubectl get pods` that select them */
-export const podDeadline = (run: WorkloadRun, selection: readonly string[]): StartDeadline =>
-  new StartDeadline(run.kubectl, ["-n", run.namespace, ...selection], { ...run, log: printLine });
+/** The deadline for pods of a run's namespace to start. */
+export const podDeadline = (run: WorkloadRun, selection: Omit<Selection, "namespace">): StartDeadline =>
+  new StartDeadline(run.kubectl, { ...selection, namespace: run.namespace }, { ...run, log: printLine });
 
 function selectorOf({ object, name }: StoppedWorkload): string {
   const { selector } = specOf(object);
@@ -188,8 +186,7 @@ export async function scaleBack(
     ...(byFlux && { [reconciles]: null }),
   };
   const patch = { metadata: { annotations }, spec: { replicas } };
-  const args = ["patch", kind, name, "-n", namespace, "--type", "merge", "-p", JSON.stringify(patch)];
-  await kubectl.call(args, { evenIfInterrupted: true });
+  await kubectl.patch(`${kind}s`, { name, namespace }, patch, { evenIfInterrupted: true });
 }
 
 /** A claim has one writer at a time: waits for pods that still mount it. */

@@ -1,8 +1,9 @@
 import { type DatabaseEngine, databaseOf } from "../../plan/images/index.ts";
 import { isInitialPassword } from "../../plan/platform/index.ts";
 import { setPasswords } from "../../engine/kubernetes/database-logins.ts";
+import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { type LivePodSpec, specOf, templateOf } from "../../engine/kubernetes/live-fields.ts";
-import { getMany, type KubectlCaller } from "../../engine/kubernetes/read-objects.ts";
+import { getMany, type KubectlReader } from "../../engine/kubernetes/read-objects.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { secretReads } from "./secret-usage.ts";
 
@@ -32,13 +33,16 @@ export interface SecretInNamespace {
  * @param engines databases with an image of their own, by the name of their workload
  */
 export async function storedPasswords(
-  kubectl: KubectlCaller,
+  kubectl: KubectlReader,
   secrets: readonly SecretInNamespace[],
   engines: Readonly<Record<string, DatabaseEngine>> = {},
 ): Promise<StoredPassword[]> {
   const read: StoredPassword[] = [];
-  for (const secret of secrets)
-    for (const workload of await getMany(kubectl, "deployments,statefulsets", secret.namespace))
+  const workloads = await Promise.all(
+    secrets.map(({ namespace }) => getMany(kubectl, ["deployments", "statefulsets"], namespace)),
+  );
+  for (const [index, secret] of secrets.entries())
+    for (const workload of workloads[index] ?? [])
       for (const container of containersWithClaims(workload)) {
         const own = container.name === workload.metadata.name ? engines[container.name] : undefined;
         const engine = databaseOf(container.image ?? "")?.engine ?? own;
@@ -81,7 +85,7 @@ export const isChangeable = ({ engine, variable = "" }: StoredPassword): boolean
  * @throws if a database has no running pod, or rejects the change
  */
 export async function changePasswords(
-  kubectl: KubectlCaller,
+  kubectl: Kubectl,
   passwords: readonly StoredPassword[],
   values: Readonly<Record<string, string>>,
   log: (line: string) => void,

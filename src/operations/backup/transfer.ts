@@ -10,7 +10,7 @@ export async function transferCronJob(
   each: VolumeBackupPlan,
 ): Promise<KubeObject> {
   const cronJob = await cronJobOf(run, each);
-  const scripts = await getOne(run.kubectl, "configmap", namespaceOf(run.config, each), volumeBackupName);
+  const scripts = await getOne(run.kubectl, "configmaps", namespaceOf(run.config, each), volumeBackupName);
   if (JSON.stringify(scripts?.["data"] ?? {}).includes("send_dump")) return cronJob;
   throw new Error(
     `the backups of ${nameOf(each)} were deployed by an earlier quorum; update them with npx quorum up --stack ${run.options.stack}`,

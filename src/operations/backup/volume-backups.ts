@@ -55,7 +55,7 @@ export async function cronJobOf(
   name = each.job,
 ): Promise<KubeObject> {
   const namespace = namespaceOf(config, each);
-  const found = await getOne(kubectl, "cronjob", namespace, name);
+  const found = await getOne(kubectl, "cronjobs", namespace, name);
   if (found !== undefined) return found;
   throw new Error(`${nameOf(each)} has no CronJob ${namespace}/${name} in the cluster; create it with npx quorum up`);
 }
@@ -92,7 +92,7 @@ export async function listBackups({ backups, kubectl, config, options }: BackupR
       ...(drill === undefined || drill.suspended ? [] : [{ task: "drill" as const, name: drill.job }]),
     ];
     for (const { task, name } of jobs) {
-      const cronJob = await getOne(kubectl, "cronjob", namespaceOf(config, each), name);
+      const cronJob = await getOne(kubectl, "cronjobs", namespaceOf(config, each), name);
       found.push({
         volume: nameOf(each),
         task,
@@ -196,7 +196,9 @@ export async function runTask(run: TaskRun, each: VolumeBackupPlan, { from, ...t
     return waitForVolumeJob(kubectl, started, waiting);
   };
   const claim =
-    task.mode === "backup" ? await getOne(kubectl, "pvc", namespaceOf(config, each), each.claim) : undefined;
+    task.mode === "backup"
+      ? await getOne(kubectl, "persistentvolumeclaims", namespaceOf(config, each), each.claim)
+      : undefined;
   const claimCreated = claim?.metadata["creationTimestamp"] as string | undefined;
   const isShared = !String(specOf(claim)["accessModes"]).includes("ReadWriteOncePod");
   if (claim !== undefined && isShared && config.backup?.clone === true && each.dump === undefined) {

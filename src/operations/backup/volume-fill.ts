@@ -84,7 +84,7 @@ export async function fillVolume({ stack, options }: FillRun, target: FillTarget
   if (files !== undefined) refuseNewPassword(target, service, options);
   const namespace = config.namespaces[namespaceRoleOf(service)];
   const run = { kubectl, namespace, timeoutSeconds: options.timeoutSeconds };
-  if ((await getOne(kubectl, "pvc", namespace, claim)) === undefined)
+  if ((await getOne(kubectl, "persistentvolumeclaims", namespace, claim)) === undefined)
     throw new Error(
       `the claim ${namespace}/${claim} does not exist yet; npx quorum up --stack ${options.stack} creates it`,
     );
@@ -260,7 +260,7 @@ function refuseNewPassword({ service: name }: FillTarget, service: Service, { st
 
 /** Workloads whose pods mount a claim. */
 async function workloadsWith(run: WorkloadRun, claim: string): Promise<StoppedWorkload[]> {
-  const found = await getMany(run.kubectl, "deployments,statefulsets", run.namespace);
+  const found = await getMany(run.kubectl, ["deployments", "statefulsets"], run.namespace);
   const using = found.filter((object) => {
     const { volumeClaimTemplates = [] } = specOf(object);
     const ownClaims = volumeClaimTemplates.map(({ metadata }) => `${metadata.name}-${object.metadata.name}-0`);

@@ -14,6 +14,7 @@ import {
   serverContainer,
 } from "../../plan/platform/index.ts";
 import { parseJson, withoutKeys } from "../../plan/util/index.ts";
+import type { LogQuery } from "../../system/kube-api/client.ts";
 import { type JobEnd, lastPodOf, waitForJob, type WaitOptions } from "../jobs/job-end.ts";
 import { jobFromCronJob } from "../jobs/job-runs.ts";
 import { isProgressLine } from "../jobs/job-progress.ts";
@@ -207,9 +208,8 @@ export async function waitForVolumeJob(kubectl: Kubectl, job: KubeObject, option
   const steps = async () => {
     const pod = await lastPodOf(kubectl, namespace, name);
     const { initContainerStatuses = [], containerStatuses = [] } = statusOf(pod);
-    const log = async (container: string, ...flags: string[]) => {
-      const args = ["logs", pod?.metadata.name ?? "", "-n", namespace, "-c", container, ...flags];
-      return (await kubectl.call(args).catch(() => ""))
+    const log = async (container: string, query?: LogQuery) => {
+      return (await kubectl.logs({ name: pod?.metadata.name ?? "", namespace, container }, query).catch(() => ""))
         .split("\n")
         .filter((line) => line !== "" && !isProgressLine(line));
     };
@@ -229,9 +229,9 @@ export async function waitForVolumeJob(kubectl: Kubectl, job: KubeObject, option
   const { log, server, prepare, main } = await steps();
   const before = prepare === undefined ? [] : await log(prepare.name);
   if (server !== undefined && server.restartCount > 0 && !end.succeeded && end.exitCode !== partialDrillExitCode) {
-    const output = await log(server.name, "--previous", `--tail=${serverLines}`);
+    const output = await log(server.name, { previous: true, tailLines: serverLines });
     const { reason = "Error" } = server.lastState?.terminated ?? {};
-    await kubectl.call(["delete", "job", name, "-n", namespace, "--ignore-not-found", "--cascade=foreground"]);
+    await kubectl.delete("jobs", { name, namespace }, { propagationPolicy: "Foreground", wait: true });
     return {
       succeeded: false,
       exitCode: 1,

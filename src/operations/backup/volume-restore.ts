@@ -176,7 +176,7 @@ async function describe(
       lines.push(`  restore the data of claim ${claim} into a new volume, as its host is lost`);
       continue;
     }
-    const present = await getOne(kubectl, "pvc", namespace, claim);
+    const present = await getOne(kubectl, "persistentvolumeclaims", namespace, claim);
     lines.push(
       present === undefined
         ? `  create the missing claim ${claim} and restore the data`
@@ -213,7 +213,7 @@ async function verifySnapshots(
 ): Promise<Map<string, string> | undefined> {
   const verified = new Map<string, string>();
   for (const each of run.backups) {
-    const claim = await getOne(run.kubectl, "pvc", run.namespace, each.claim);
+    const claim = await getOne(run.kubectl, "persistentvolumeclaims", run.namespace, each.claim);
     if (claim === undefined || !knowsVariable(await cronJobOf(run, each), "VERIFIED")) continue;
     printLine(`${nameOf(each)}: reading the snapshot before the service is stopped`);
     const end = await runTask(run, each, { mode: "verify", snapshot, from });
@@ -247,7 +247,7 @@ async function restoreJob(
     nodeSelector: into === undefined ? each.nodeSelector : undefined,
   };
   const drill = each.dump && drillOf(each);
-  const template = drill && (await getOne(run.kubectl, "cronjob", run.namespace, drill.job));
+  const template = drill && (await getOne(run.kubectl, "cronjobs", run.namespace, drill.job));
   return { request: asked, job: volumeJob(template ?? (await cronJobOf(run, each)), asked) };
 }
 
@@ -259,7 +259,7 @@ async function restoreOne(
 ): Promise<Outcome> {
   const { kubectl, namespace, options } = run;
   const claim = request.into;
-  const earlier = await getOne(kubectl, "job", namespace, request.name);
+  const earlier = await getOne(kubectl, "jobs", namespace, request.name);
   const waiting = waitOptionsOf(run, nameOf(each));
   const running = earlier !== undefined && isActive(earlier) && !(await removeIfStuck(kubectl, earlier, waiting));
   const isSame = earlier !== undefined && requestOf(earlier) === requestText(request);
@@ -274,7 +274,7 @@ async function restoreOne(
     if (earlier !== undefined) await removeJob(run, each);
     await waitUntilUnused(context(run), claim);
     await ensureClaim(run, claim, request.inPlace ? claimObject(run, each, workloads) : undefined);
-    await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(job) });
+    await kubectl.create(job);
   }
   const { succeeded, exitCode, lines, report } = await waitForVolumeJob(kubectl, job, waiting);
   printLine(`${nameOf(each)}: ${done ? "was restored by the previous run" : succeeded ? "restored" : "not restored"}`);
@@ -295,15 +295,11 @@ async function restoreOne(
 }
 
 async function removeJob({ kubectl, namespace }: BackupRun, each: VolumeBackupPlan): Promise<void> {
-  await kubectl.call([
-    "delete",
-    "job",
-    restoreJobName(each.claim),
-    "-n",
-    namespace,
-    "--ignore-not-found",
-    "--cascade=foreground",
-  ]);
+  await kubectl.delete(
+    "jobs",
+    { name: restoreJobName(each.claim), namespace },
+    { propagationPolicy: "Foreground", wait: true },
+  );
 }
 
 /**
@@ -315,7 +311,7 @@ async function ensureClaim(run: BackupRun, claim: string, object: object | undef
   const { kubectl, namespace, options } = run;
   const ends = performance.now() + options.timeoutSeconds * 1000;
   for (;;) {
-    const present = await getOne(kubectl, "pvc", namespace, claim);
+    const present = await getOne(kubectl, "persistentvolumeclaims", namespace, claim);
     if (present === undefined) break;
     if (present.metadata.deletionTimestamp === undefined) return;
     await removeFinishedPods(run, claim);
@@ -327,16 +323,14 @@ async function ensureClaim(run: BackupRun, claim: string, object: object | undef
   }
   if (object === undefined)
     throw new Error(`claim ${claim} does not exist in ${namespace}; create it, then run the command again`);
-  await kubectl.call(["create", "-f", "-"], { input: JSON.stringify(object) });
+  await kubectl.create(object);
   printLine(`made claim ${claim}`);
 }
 
 /** Kubernetes keeps a deleted claim while any pod refers to it, including finished backup pods. */
 async function removeFinishedPods({ kubectl, namespace }: BackupRun, claim: string): Promise<void> {
-  const names = (await getMany(kubectl, "pods", namespace))
-    .filter((pod) => namesClaim(pod, claim) && hasEnded(pod))
-    .map(({ metadata }) => metadata.name);
-  if (names.length > 0) await kubectl.call(["delete", "pod", ...names, "-n", namespace, "--ignore-not-found"]);
+  const finished = (await getMany(kubectl, "pods", namespace)).filter((pod) => namesClaim(pod, claim) && hasEnded(pod));
+  await Promise.all(finished.map(({ metadata }) => kubectl.delete("pods", metadata, { wait: true })));
 }
 
 /** The claim as its StatefulSet or the stack would create it. */

@@ -5,7 +5,6 @@ import type { QueryResult } from "../../plan/control-plane/operations/index.ts";
 import type { EtcdResponse, ExistingCluster } from "../../plan/control-plane/index.ts";
 import { parseJson } from "../../plan/util/index.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
-import { getItems } from "../../engine/kubernetes/read-objects.ts";
 import { lastLines } from "../../system/process.ts";
 import { statusOf, templateOf, trueCondition } from "../../engine/kubernetes/live-fields.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
@@ -26,11 +25,11 @@ interface Kubeconfig {
 
 /** Reads the state of a cluster, as far as the kubeconfig's permissions allow. Changes nothing. */
 export async function queryExistingCluster(kubectl: Kubectl): Promise<ExistingCluster> {
-  const query = (args: readonly string[]) => kubectl.call(args, { timeoutSeconds: querySeconds });
+  const query = (path: string) => kubectl.read(path, { timeoutSeconds: querySeconds });
   const list: List = async (path) =>
-    (parseJson(await query(["get", "--raw", path]), "kubectl's output") as { items: KubeObject[] }).items;
+    (parseJson(await query(path), "the API server's response") as { items: KubeObject[] }).items;
   const version = await attemptQuery(async () => {
-    const { gitVersion } = parseJson(await query(["get", "--raw", "/version"]), "the cluster's version") as {
+    const { gitVersion } = parseJson(await query("/version"), "the cluster's version") as {
       gitVersion: string;
     };
     return gitVersion.replace(/^v/, "");
@@ -64,16 +63,19 @@ export async function queryExistingCluster(kubectl: Kubectl): Promise<ExistingCl
       });
     }),
     attemptQuery(async () => {
-      // kubectl reads long lists in pages.
-      const workloads = await getItems(kubectl, ["deployments,daemonsets,statefulsets", "--all-namespaces"], {
-        timeoutSeconds: querySeconds,
-      });
+      const workloads = await kubectl.list(
+        ["deployments", "daemonsets", "statefulsets"],
+        {},
+        {
+          timeoutSeconds: querySeconds,
+        },
+      );
       return workloads.flatMap((workload) => {
         const { namespace = "" } = workload.metadata;
         return (templateOf(workload).spec?.containers ?? []).map(({ image = "" }) => ({ namespace, image }));
       });
     }),
-    ownCertificates(query),
+    ownCertificates(kubectl),
   ]);
   return { version, nodes, etcd, failing, certificates: [...own, ...kubelets], backups, images };
 }
@@ -88,7 +90,7 @@ async function attemptQuery<T>(query: () => Promise<T>): Promise<QueryResult<T>>
   }
 }
 
-type Query = (args: readonly string[]) => Promise<string>;
+type Query = (path: string) => Promise<string>;
 type List = (path: string) => Promise<KubeObject[]>;
 
 const isReady = (object: KubeObject) => trueCondition(object, "Ready") !== undefined;
@@ -109,7 +111,7 @@ async function queryEtcd(query: Query, list: List): Promise<EtcdResponse[]> {
       ready: isReady(pod),
       metrics: await attemptQuery(async () => {
         const path = `/api/v1/namespaces/kube-system/pods/${pod.metadata.name}:${etcdMetricsPort}/proxy/metrics`;
-        const text = await query(["get", "--raw", path]);
+        const text = await query(path);
         return {
           leader: metric(text, "etcd_server_has_leader") === 1,
           bytes: metric(text, "etcd_mvcc_db_total_size_in_bytes"),
@@ -129,7 +131,7 @@ function metric(metrics: string, name: string): number {
 
 async function failingChecks(query: Query): Promise<string[]> {
   // A failed check returns an error that quotes the same lines.
-  const text = await query(["get", "--raw", "/readyz?verbose"]).catch((error: unknown) =>
+  const text = await query("/readyz?verbose").catch((error: unknown) =>
     error instanceof Error && /\[[-+]\]/.test(error.message) ? error.message : Promise.reject(error as Error),
   );
   return [...text.matchAll(/\[-\](\S+)/g)].map(([, name = ""]) => name);
@@ -138,9 +140,9 @@ async function failingChecks(query: Query): Promise<string[]> {
 /** quorum's own backup job, or another with such a name. */
 const savesEtcd = ({ metadata: { name } }: KubeObject) => /etcd/.test(name) && /backup|snapshot/.test(name);
 
-async function ownCertificates(query: Query): Promise<{ what: string; ends: QueryResult<Date> }[]> {
+async function ownCertificates(kubectl: Kubectl): Promise<{ what: string; ends: QueryResult<Date> }[]> {
   const config = await attemptQuery(async () => {
-    const text = await query(["config", "view", "--minify", "--raw", "-o", "json"]);
+    const text = await kubectl.program.call(["config", "view", "--minify", "--raw", "-o", "json"]);
     return parseJson(text, "kubectl's output") as Kubeconfig;
   });
   if ("reason" in config) return [{ what: "API server", ends: config }];
@@ -178,7 +180,7 @@ function servedCertificateExpiry(url: string): Promise<Date> {
 }
 
 async function kubeletExpiry(query: Query, node: string): Promise<Date> {
-  const metrics = await query(["get", "--raw", `/api/v1/nodes/${node}/proxy/metrics`]);
+  const metrics = await query(`/api/v1/nodes/${node}/proxy/metrics`);
   const remaining = metric(metrics, "kubelet_certificate_manager_client_ttl_seconds");
   if (!Number.isFinite(remaining)) throw new Error("it does not renew its certificate automatically");
   return new Date(Date.now() + remaining * 1000);

@@ -72,7 +72,7 @@ async function clusterProblem(context: OperationContext): Promise<string | undef
   if (lacksKubeconfig(context)) return `${adminKubeconfig} cannot be read on ${context.plan.first.name}`;
   try {
     const { kubectl } = await openStackCluster(context.stack);
-    await kubectl.call(["get", "namespaces", "-o", "name"], { timeoutSeconds: 10, idempotent: false });
+    await kubectl.list("namespaces", {}, { timeoutSeconds: 10, idempotent: false });
     return undefined;
   } catch (error) {
     if (isFailedRequest(error)) return (error as Error).message;

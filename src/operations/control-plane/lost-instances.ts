@@ -26,8 +26,8 @@ export async function instanceOf(kubectl: Kubectl, claim: KubeObject | undefined
 
 /** Deletes the claims and the pod of an instance, so that the operator clones a new one. With an empty claim, it would never start. */
 export async function removeInstance(kubectl: Kubectl, namespace: string, { name }: LostInstance): Promise<void> {
-  const selected = ["-n", namespace, "-l", `${instanceLabel}=${name}`, "--wait=false"];
-  await kubectl.call(["delete", "pvc,jobs", ...selected]);
+  const selection = { namespace, labels: `${instanceLabel}=${name}` };
+  await kubectl.deleteAll(["persistentvolumeclaims", "jobs"], selection);
   // A claim stays while a pod names it, and a lost node confirms the end of none.
-  await kubectl.call(["delete", "pods", ...selected, "--force", "--grace-period=0"]);
+  await kubectl.deleteAll("pods", selection, { gracePeriodSeconds: 0 });
 }

@@ -3,7 +3,7 @@ import { HostUnreachable, Ssh } from "../../engine/hosts/ssh.ts";
 import { isOurs, plainHome } from "../../engine/inventory/stack-home.ts";
 import { statusOf } from "../../engine/kubernetes/live-fields.ts";
 import type { NodeVolume } from "../../engine/kubernetes/local-volumes.ts";
-import { getItems, getOne } from "../../engine/kubernetes/read-objects.ts";
+import { getOne } from "../../engine/kubernetes/read-objects.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { withObjects } from "../../engine/stack-file/with-objects.ts";
 import { missingDirectoriesScript } from "../../plan/control-plane/operations/index.ts";
@@ -50,7 +50,7 @@ export async function findHostVolumes(
   const volumes = (await readNodeVolumes(kubectl)).filter((volume) => hosts.includes(volume.node) || isGivenUp(volume));
   if (volumes.length === 0) return [];
   const backups = config.backup === undefined ? [] : stackBackups(await withObjects(config));
-  const namespaces = await getItems(kubectl, ["namespaces"]);
+  const namespaces = await kubectl.list("namespaces");
   const found: HostVolume[] = [];
   for (const [host, all] of Map.groupBy(volumes, ({ node }) => node)) {
     const missing = await missingOn(context, host, all);
@@ -63,12 +63,14 @@ export async function findHostVolumes(
       const backup = backups.find((each) => each.claim === claim && namespaceOf(config, each) === namespace);
       const labels = namespaces.find(({ metadata }) => metadata.name === namespace)?.metadata.labels;
       const isOwn = backup !== undefined || isOurs(labels, plainHome(app.stack.name, config.owner));
-      const cronJob = backup && (await getOne(kubectl, "cronjob", namespace, backup.job));
+      const [cronJob, instance] = await Promise.all([
+        backup && getOne(kubectl, "cronjobs", namespace, backup.job),
+        instanceOf(kubectl, bound),
+      ]);
       const isLost = isGivenUp(volume) || missing?.includes(volume) === true;
       const state = isLost ? "lost" : missing === undefined ? "unknown" : "kept";
       const { [stackLabel]: name, [ownerLabel]: owner } = labels ?? {};
       const stack = name === undefined ? undefined : { stack: name, owner };
-      const instance = await instanceOf(kubectl, bound);
       if (isOwn || isUsed)
         found.push({
           ...volume,

@@ -1,7 +1,6 @@
 import { realpathSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { Ssh } from "../../engine/hosts/ssh.ts";
-import { getItems } from "../../engine/kubernetes/read-objects.ts";
 import { internalEndpoint, type PlannedHost } from "../../plan/control-plane/layout/index.ts";
 import type { HostFindings } from "../../plan/control-plane/members/index.ts";
 import {
@@ -92,7 +91,7 @@ async function checkNewAddress(context: OperationContext, host: PlannedHost, fou
   const { plan, stack, log } = context;
   const { name, address } = host;
   const { kubectl } = await openStackCluster(stack);
-  const node = (await getItems(kubectl, ["nodes"])).find(({ metadata }) => metadata.name === name);
+  const node = await kubectl.find("nodes", { name });
   const addresses = listOf(valueAt(node, ["status", "addresses"]))
     .map(mapOf)
     .flatMap((each) => (each["type"] === "InternalIP" ? String(each["address"]) : []));

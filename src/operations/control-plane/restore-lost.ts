@@ -53,7 +53,13 @@ export async function restoreLostVolumes(context: OperationContext, run: DeployR
   await giveUpAll(cluster, claimed, ["control-plane", ...command, "--stack", options.stack]);
   await run.hosts?.beforeSteps();
   await runHostSteps(await openSession(run, "available"));
-  for (const node of leaving) await kubectl.call(["cordon", node], { idempotent: true });
+  for (const name of leaving)
+    await kubectl.patch(
+      "nodes",
+      { name },
+      { spec: { unschedulable: true } },
+      { type: "strategic-merge", manager: "kubectl" },
+    );
   const own = claimed.filter(({ isOwn }) => isOwn);
   // They are read again for what `giveUp` has recorded.
   for (const volume of await readNodeVolumes(kubectl))
@@ -81,13 +87,8 @@ async function removeInstances({ kubectl }: Cluster, lost: readonly HostVolume[]
     const { instance, namespace, object } = volume;
     if (instance?.source === undefined) continue;
     // No provisioner can delete its directory.
-    await kubectl.call([
-      "patch",
-      "persistentvolume",
-      object.metadata.name,
-      "-p",
-      '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}',
-    ]);
+    const retained = { spec: { persistentVolumeReclaimPolicy: "Retain" } };
+    await kubectl.patch("persistentvolumes", object.metadata, retained, { type: "strategic-merge" });
     // An instance can have several volumes, and its successor can get its name.
     if (!removed.has(`${namespace}/${instance.name}`)) await removeInstance(kubectl, namespace, instance);
     removed.add(`${namespace}/${instance.name}`);

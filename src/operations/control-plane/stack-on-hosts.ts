@@ -1,6 +1,5 @@
 import type { Config } from "../../config/parse.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
-import { getItems } from "../../engine/kubernetes/read-objects.ts";
 import type { StackOnHosts } from "../../plan/control-plane/index.ts";
 import { hostnamesOf, stackIngresses } from "../../plan/ingress/index.ts";
 import { classlessClaims } from "../../plan/platform/index.ts";
@@ -8,12 +7,12 @@ import { statusOf } from "../../engine/kubernetes/live-fields.ts";
 import { nodeVolumes } from "../../engine/kubernetes/local-volumes.ts";
 
 /** @param kubectl of the running cluster, which knows the host of each volume */
-export async function stackOnHosts(config: Config, kubectl?: Pick<Kubectl, "call">): Promise<StackOnHosts> {
+export async function stackOnHosts(config: Config, kubectl?: Pick<Kubectl, "list">): Promise<StackOnHosts> {
   const { hostPorts, httpPort, httpsPort } = config.ingress.expose;
   const planned =
     config.storage.provisioner === "local-path" ? classlessClaims(config).flatMap(({ claims }) => claims) : [];
   // Without an answer, the plan says that the hosts are not known.
-  const live = kubectl ? await getItems(kubectl, ["pv", "--request-timeout=5s"]).catch(() => []) : [];
+  const live = kubectl ? await kubectl.list("persistentvolumes", {}, { timeoutSeconds: 5 }).catch(() => []) : [];
   const placed = nodeVolumes(live.filter((volume) => statusOf(volume).phase === "Bound"));
   const hosts = new Map(placed.map(({ namespace, claim, node }) => [`${namespace}/${claim}`, node]));
   return {

@@ -8,8 +8,7 @@ import {
   wasHeld,
 } from "../../engine/diagnosis/issuance.ts";
 import { readDelivery } from "../../engine/inventory/delivered.ts";
-import { type Kubectl, KubectlError } from "../../engine/kubernetes/kubectl.ts";
-import { getItems } from "../../engine/kubernetes/read-objects.ts";
+import { type Kubectl, ApiError } from "../../engine/kubernetes/kubectl.ts";
 import { acmeHostnames, acmeIssuer, hostnamesOf, stackIngresses } from "../../plan/ingress/index.ts";
 import { list } from "../../plan/util/index.ts";
 import type { Log } from "../../system/output.ts";
@@ -22,8 +21,8 @@ export const certifiedNamespaces = (config: Config): string[] =>
 /** A tenant reads only its own namespaces. */
 export async function readCertManager(kubectl: Kubectl, config: Config): Promise<CertManagerObject[]> {
   if (config.ingress.offered === undefined)
-    return getItems(kubectl, [`clusterissuers.cert-manager.io,${issuanceKinds}`, "--all-namespaces"]);
-  const read = (namespace: string) => getItems<CertManagerObject>(kubectl, [issuanceKinds, "-n", namespace]);
+    return kubectl.list<CertManagerObject>(["clusterissuers.cert-manager.io", ...issuanceKinds]);
+  const read = (namespace: string) => kubectl.list<CertManagerObject>(issuanceKinds, { namespace });
   return (await Promise.all(certifiedNamespaces(config).map(read))).flat();
 }
 
@@ -35,21 +34,13 @@ async function retryRequests(kubectl: Kubectl, objects: readonly CertManagerObje
   const requests = objects.filter(wasHeld);
   // The API server takes a second to notice that a policy is deleted.
   if (requests.length > 0) await sleep(2000);
-  const annotation = `quorum.dev/retried-at=${new Date().toISOString()}`;
+  const patch = { metadata: { annotations: { "quorum.dev/retried-at": new Date().toISOString() } } };
   for (const { metadata } of requests)
     // A failure only means a longer wait.
     await kubectl
-      .call([
-        "annotate",
-        "certificaterequests.cert-manager.io",
-        metadata.name,
-        "-n",
-        metadata.namespace ?? "",
-        "--overwrite",
-        annotation,
-      ])
+      .patch("certificaterequests.cert-manager.io", metadata, patch, { manager: "kubectl-annotate" })
       .catch((error: unknown) => {
-        if (!(error instanceof KubectlError)) throw error;
+        if (!(error instanceof ApiError)) throw error;
       });
 }
 

@@ -143,7 +143,7 @@ async function findServers(
   for (const next of desired) {
     const { key, value, container } = next;
     const { name, namespace = "default" } = next.workload.metadata;
-    const workloads = await getMany(kubectl, "deployments,statefulsets", namespace, `${stackLabel}=${stack.name}`);
+    const workloads = await getMany(kubectl, ["deployments", "statefulsets"], namespace, `${stackLabel}=${stack.name}`);
     const isNamed = ({ metadata }: KubeObject): boolean => metadata.name === name;
     const servers = [...databasePasswords(workloads).map(({ workload }) => workload), ...workloads.filter(isNamed)];
     const files = await kubectl.get([...new Set(servers)].flatMap(filesOf));

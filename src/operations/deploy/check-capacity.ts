@@ -3,7 +3,6 @@ import { asPartial } from "../../config/runner.ts";
 import { defaultsOf } from "../../config/schema/editions.ts";
 import { Ssh } from "../../engine/hosts/ssh.ts";
 import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
-import { getItems } from "../../engine/kubernetes/read-objects.ts";
 import type { DesiredObject, KubeObject } from "../../engine/runtime/objects.ts";
 import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import {
@@ -108,15 +107,15 @@ async function ownRooms(stack: Stack, source: SizeSource): Promise<HostRoom[] | 
 
 async function readTenantPods(stack: Stack): Promise<KubeObject[]> {
   const { kubectl } = await openStackCluster(stack);
-  const names = (await getItems(kubectl, ["namespaces", "-l", tenantLabel])).map(({ metadata }) => metadata.name);
-  const pods = names.length === 0 ? [] : await getItems(kubectl, ["pods", "-A"]);
+  const names = (await kubectl.list("namespaces", { labels: tenantLabel })).map(({ metadata }) => metadata.name);
+  const pods = names.length === 0 ? [] : await kubectl.list("pods");
   return pods.filter(({ metadata }) => names.includes(metadata.namespace ?? ""));
 }
 
 /** Undefined for an account that cannot list all pods, such as that of CI. */
 function tenantRooms(stack: Stack): Promise<HostRoom[] | undefined> {
   return readForGuard(stack, async (kubectl, config) => {
-    const [nodes, pods] = await Promise.all([getItems(kubectl, ["nodes"]), getItems(kubectl, ["pods", "-A"])]);
+    const [nodes, pods] = await Promise.all([kubectl.list("nodes"), kubectl.list("pods")]);
     const own = stackNamespaces(config).map(({ name }) => name);
     return besideOthers(
       nodeRooms(nodes),
@@ -149,7 +148,7 @@ function ignoreFailure(error: unknown): never[] {
 async function readNodes(stack: Stack): Promise<[string, Machine][]> {
   if (!existsSync(kubeconfigFile(workspace, stack.name))) return [];
   const { kubectl } = await openStackCluster(stack);
-  const nodes = await getItems<LiveNode>(kubectl, ["nodes"], { timeoutSeconds: 10 });
+  const nodes = await kubectl.list<LiveNode>("nodes", {}, { timeoutSeconds: 10 });
   return nodes.flatMap(({ metadata, spec, status }): [string, Machine][] => {
     const [cpus, memory, disk] = ["cpu", "memory", "ephemeral-storage"].map((name) =>
       parseQuantity(status?.capacity?.[name]),

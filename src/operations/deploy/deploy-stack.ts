@@ -12,7 +12,6 @@ import { copySecretsForBackups } from "../secrets/copy-secrets.ts";
 import { recoverSecrets } from "../secrets/recover-secrets.ts";
 import * as steps from "./steps.ts";
 import { deferHostSteps, previewDeferredSteps, skipUnchangedHosts } from "./unchanged-hosts.ts";
-import { shareReads } from "../../system/read-proxy.ts";
 import { shareLogins } from "../../engine/hosts/shared-logins.ts";
 import { printOutputs } from "./print-outputs.ts";
 import { omitKnownAdvice } from "../releases/known-advice.ts";
@@ -99,7 +98,6 @@ const rowsOf = ({ app, caller, isStage = false }: Deployment): Row[] =>
 
 /** Deploys a stack. Every command that does so calls this function. */
 export async function deployStack(run: DeployRun, deployment: Deployment): Promise<DeployRun> {
-  using _reads = shareReads();
   // An operation may replace or restart a host during its deployment.
   await using _logins = ["hosts", "resize"].includes(deployment.caller) ? undefined : shareLogins();
   for (const { step } of rowsOf(deployment)) run = (await step(run, deployment)) ?? run;

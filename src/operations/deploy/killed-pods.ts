@@ -1,13 +1,11 @@
-import type { ChildProcess } from "node:child_process";
-import { createInterface } from "node:readline";
 import type { Config } from "../../config/parse.ts";
 import { podSpecOf, statusOf } from "../../engine/kubernetes/live-fields.ts";
 import { runLabel } from "../../engine/kubernetes/workload-pods.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { podGraceSeconds } from "../../plan/enums/index.ts";
-import { attempt, parseJson } from "../../plan/util/index.ts";
+import { attempt } from "../../plan/util/index.ts";
 import { repeatDuring } from "../../system/concurrency.ts";
-import { endOf, pause } from "../../system/process.ts";
+import { pause } from "../../system/process.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
 import type { Run } from "../stack/run.ts";
 import { membersOf } from "../pods/live-app.ts";
@@ -18,7 +16,7 @@ const awaitedSeconds = 60;
 const marginSeconds = 5;
 const reconnectMilliseconds = 5000;
 
-/** An event of `kubectl get pods --watch`. */
+/** An event of a watch of pods. */
 export interface PodEvent {
   readonly type: string;
   readonly object: KubeObject;
@@ -93,29 +91,29 @@ export async function reportingKilledPods<Result>({ stack, log }: Run, deploy: (
   const config = stack.config();
   const namespaces = new Set(membersOf(config).flatMap(({ kind, namespace }) => (kind === "service" ? namespace : [])));
   const pods = new OldPods(config.services);
-  const watches = new Map<string, ChildProcess>();
+  const labels = `app in (${Object.keys(config.services).join()})`;
+  const watched = new Set<string>();
+  const end = new AbortController();
+  const follow = async (events: AsyncIterable<PodEvent>) => {
+    for await (const event of events) attempt(() => pods.see(event));
+  };
   const connect = async () => {
-    for (const namespace of [...namespaces].filter((each) => !watches.has(each))) {
+    for (const namespace of [...namespaces].filter((each) => !watched.has(each))) {
       const { kubectl } = await openStackCluster(stack);
-      const selection = ["-n", namespace, "-l", `app in (${Object.keys(config.services).join()})`];
-      const child = kubectl.start(["get", "pods", ...selection, "--watch", "--output-watch-events", "-o", "json"]);
-      watches.set(namespace, child);
-      createInterface({ input: child.stdout }).on("line", (line) =>
-        attempt(() => pods.see(parseJson(line, "kubectl's output") as PodEvent)),
-      );
-      void endOf(child)
+      watched.add(namespace);
+      void follow(kubectl.watch("pods", { namespace, labels }, end.signal))
         .catch(() => undefined)
-        .finally(() => watches.delete(namespace));
+        .finally(() => watched.delete(namespace));
     }
   };
   try {
     const result = await repeatDuring(deploy, connect, reconnectMilliseconds);
     for (const service of pods.awaited(Date.now())) log(`waiting until the old pods of ${service} have ended`);
     const ends = Date.now() + (awaitedSeconds + 3 * marginSeconds) * 1000;
-    while (watches.size > 0 && Date.now() < ends && pods.awaited(Date.now()).length > 0) await pause(250);
+    while (watched.size > 0 && Date.now() < ends && pods.awaited(Date.now()).length > 0) await pause(250);
     return result;
   } finally {
-    for (const child of watches.values()) child.kill();
+    end.abort();
     for (const line of pods.lines(Date.now())) log(line);
   }
 }

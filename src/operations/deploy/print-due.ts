@@ -1,5 +1,4 @@
 import { isFailedRequest } from "../../engine/kubernetes/kubectl.ts";
-import { getItems } from "../../engine/kubernetes/read-objects.ts";
 import { prometheusEndpoint } from "../../program/cluster/prometheus-query.ts";
 import { dueAlerts } from "../due/due-alerts.ts";
 import { dueOnNodes } from "../due/due-nodes.ts";
@@ -12,7 +11,7 @@ export async function printDue({ stack, log }: DeployRun): Promise<void> {
   // A forwarded port uses the API server that an earlier request has chosen, as the one in the kubeconfig may be off or have moved.
   const nodes =
     config.controlPlane.mode === "kubeadm"
-      ? await getItems(kubectl, ["nodes"], { timeoutSeconds: 5 }).catch((error: unknown) => {
+      ? await kubectl.list("nodes", {}, { timeoutSeconds: 5 }).catch((error: unknown) => {
           // The deployment has succeeded, even if its nodes cannot be read.
           if (!isFailedRequest(error)) throw error;
           return [];

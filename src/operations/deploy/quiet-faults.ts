@@ -22,7 +22,7 @@ export async function warnOfQuietFaults({ stack, summary, log }: DeployRun): Pro
   const [evidence, services] = [new Evidence(kubectl), serviceNamespaces(config)];
   const serving = membersOf(config).filter(({ kind }) => kind !== "job");
   try {
-    const members = await readMembers(kubectl, serving, "deployments,statefulsets,daemonsets,pods");
+    const members = await readMembers(kubectl, serving, ["deployments", "statefulsets", "daemonsets", "pods"]);
     const started = members.flatMap(({ workloads, pods }) =>
       workloads.flatMap((workload) => {
         const pod = servingKinds.has(workload.kind) ? runningPodOf(workload, pods) : undefined;

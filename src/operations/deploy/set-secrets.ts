@@ -3,7 +3,7 @@ import { ownerLabel, stackLabel } from "../../../components/platform/stack-label
 import { sectionPrefix } from "../../config/stack-keys.ts";
 import type { CliChoice } from "../../engine/choose-engine.ts";
 import { isOurs, plainHome } from "../../engine/inventory/stack-home.ts";
-import { isForbidden, KubectlError } from "../../engine/kubernetes/kubectl.ts";
+import { isForbidden, ApiError } from "../../engine/kubernetes/kubectl.ts";
 import { expectSuccess } from "../../engine/pulumi-cli/pulumi-stack.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { list } from "../../plan/util/index.ts";
@@ -214,6 +214,6 @@ async function ensureNamespace({ kubectl, id }: StackStore, name: string): Promi
       );
   } catch (error) {
     // An operator may have a role only inside the namespace.
-    if (!(error instanceof KubectlError) || !isForbidden(error)) throw error;
+    if (!(error instanceof ApiError) || !isForbidden(error)) throw error;
   }
 }

@@ -32,7 +32,7 @@ import { recordHostSteps } from "./unchanged-hosts.ts";
 import { usesClusterRegistry } from "../../plan/images/index.ts";
 import { guardEphemeral } from "../releases/ephemeral-guard.ts";
 import { failureReason, RegistryError } from "../../oci/registry-error.ts";
-import { isFailedRequest } from "../../system/kubectl-errors.ts";
+import { isFailedRequest } from "../../system/kube-api/api-error.ts";
 import type { Deployment, DeployRun } from "./deployment.ts";
 import { countKnownAdvice } from "../releases/known-advice.ts";
 import { readHistory } from "../releases/read-history.ts";

@@ -50,7 +50,7 @@ function stepsHash(of: Stack): string | undefined {
 }
 
 const recordedHash = async (kubectl: Kubectl): Promise<unknown> =>
-  valueAt(await getOne(kubectl, "configmap", systemNamespace, recordName), ["data", "steps"]);
+  valueAt(await getOne(kubectl, "configmaps", systemNamespace, recordName), ["data", "steps"]);
 
 /** Whether the cluster shows that its hosts have run the steps of the stack. */
 export async function areHostStepsRecorded(run: Run): Promise<boolean> {
@@ -149,7 +149,8 @@ export async function skipUnchangedHosts(run: Run, { app }: Pick<Deployment, "ap
   const { failures, problems }: Logins = isCi ? { failures: [] } : await tryLogins(controlPlane);
   if (problems !== undefined && problems.length < Object.keys(controlPlane.hosts).length)
     await refuseOtherStacks(controlPlane, { name: stack.name, owner });
-  const withHosts = { ...run, loginProblems: problems };
+  const failingNodes = Object.keys(controlPlane.hosts).length > 1 ? offNodesOf(controlPlane, log) : undefined;
+  const withHosts = { ...run, loginProblems: problems, failingNodes };
   const hasLogins = !isCi && failures.length === 0;
   if ((hasLogins && isUp) || !(await reachCluster(run))) return withHosts;
   const isDirect = (await engineOf(run)).engine === "direct";

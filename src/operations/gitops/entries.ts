@@ -1,9 +1,8 @@
 import { toolTitles } from "../../plan/delivery/index.ts";
-import { hasReason, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
+import { hasReason, type Kubectl, type ResourceType } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import type { DeliveryTool } from "../../plan/enums/index.ts";
 import { annotationsOf } from "../../engine/kubernetes/live-fields.ts";
-import { getItems } from "../../engine/kubernetes/read-objects.ts";
 
 /** An Application or a Kustomization that applies objects of a stack. */
 export interface ExistingEntry {
@@ -27,7 +26,7 @@ export function entryOf({ metadata }: Pick<KubeObject, "metadata">): ExistingEnt
   return { tool: "argocd", name, namespace };
 }
 
-const resources = { argocd: "applications.argoproj.io", flux: "kustomizations.kustomize.toolkit.fluxcd.io" };
+const resources = { argocd: "applications.argoproj.io", flux: "kustomizations.kustomize.toolkit.fluxcd.io" } as const;
 
 interface EntryObject extends KubeObject {
   readonly spec?: {
@@ -38,7 +37,7 @@ interface EntryObject extends KubeObject {
 
 /** The entry objects that still exist. */
 export async function existingEntries(
-  kubectl: Pick<Kubectl, "call">,
+  kubectl: Pick<Kubectl, "list">,
   objects: readonly KubeObject[],
 ): Promise<EntryObject[]> {
   const entries = objects.flatMap((object) => entryOf(object) ?? []);
@@ -54,9 +53,9 @@ export async function existingEntries(
 }
 
 /** Empty if the cluster does not have the kind. */
-async function listAll(kubectl: Pick<Kubectl, "call">, resource: string): Promise<EntryObject[]> {
+async function listAll(kubectl: Pick<Kubectl, "list">, resource: ResourceType): Promise<EntryObject[]> {
   try {
-    return await getItems<EntryObject>(kubectl, [resource, "-A"]);
+    return await kubectl.list<EntryObject>(resource);
   } catch (error) {
     if (hasReason(error, "NotServed")) return [];
     throw error;
@@ -65,7 +64,7 @@ async function listAll(kubectl: Pick<Kubectl, "call">, resource: string): Promis
 
 /** @throws while an entry object exists: the tool would revert each change, with the commands that delete only it */
 export async function refuseEntries(
-  kubectl: Pick<Kubectl, "call">,
+  kubectl: Pick<Kubectl, "list">,
   tool: DeliveryTool,
   objects: readonly KubeObject[],
 ): Promise<void> {
@@ -89,7 +88,7 @@ export async function refuseEntries(
 }
 
 /** Whether Argo CD would revert a change by itself. */
-export async function isSyncedAutomatically(kubectl: Pick<Kubectl, "call">, object: KubeObject): Promise<boolean> {
+export async function isSyncedAutomatically(kubectl: Pick<Kubectl, "list">, object: KubeObject): Promise<boolean> {
   const entries = await existingEntries(kubectl, [object]);
   return entries.some(
     ({ spec }) => spec?.syncPolicy?.automated !== undefined && spec.syncPolicy.automated.enabled !== false,

@@ -122,15 +122,8 @@ async function allowSealing(kubectl: Kubectl, { files }: Deployable, present: re
   for (const { kind, metadata, apiVersion } of present) {
     const { name, namespace = "" } = metadata;
     if (!sealed.includes(keyOf({ apiVersion, kind, namespace, name }))) continue;
-    await kubectl.call([
-      "annotate",
-      "secret",
-      name,
-      "-n",
-      namespace,
-      "sealedsecrets.bitnami.com/managed=true",
-      "--overwrite",
-    ]);
+    const annotations = { "sealedsecrets.bitnami.com/managed": "true" };
+    await kubectl.patch("secrets", { name, namespace }, { metadata: { annotations } }, { manager: "kubectl-annotate" });
   }
 }
 

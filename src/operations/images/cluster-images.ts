@@ -6,7 +6,6 @@ import {
   registryStartSeconds,
   repositoryPath,
 } from "../../engine/images/cluster-registry.ts";
-import { getItems } from "../../engine/kubernetes/read-objects.ts";
 import type { ResourceProviders } from "../../engine/runtime/monitor.ts";
 import { placeholderProviders } from "../../engine/session/render-program.ts";
 import { evaluateWith, imageProvider } from "../../engine/session/session.ts";
@@ -18,6 +17,7 @@ import { count, stringsIn } from "../../plan/util/index.ts";
 import { describeFailure, Interrupted } from "../../system/errors.ts";
 import { takeLock } from "../../system/lock.ts";
 import { leaseOfStack } from "../backup/stopped-workload.ts";
+import { allKinds } from "../pods/live-app.ts";
 import { openStackCluster, type StackCluster } from "../stack/open-cluster.ts";
 import { openSession } from "../stack/open-engine.ts";
 import { readReleases } from "../records/release-store.ts";
@@ -100,7 +100,7 @@ async function ownImages(
   if (!runsClusterRegistry(images) || own.length === all.length) return own;
   // A first deployment pushes before it creates its namespace.
   if ((await heldLeases(kubectl)).length > 0) return own;
-  const namespaces = await getItems(kubectl, ["namespaces"]);
+  const namespaces = await kubectl.list("namespaces");
   return all.filter((image) => !namespaces.some(({ metadata }) => isOf(tenantRegistry(metadata.name), image)));
 }
 
@@ -142,10 +142,9 @@ export async function deletePreviewImages({ stack, log }: Run): Promise<void> {
 
 async function workloadSpecs({ config, kubectl }: StackCluster): Promise<string> {
   const scopes = runsClusterRegistry(config.images)
-    ? [["-A"]]
-    : stackNamespaces(config).map(({ name }) => ["-n", name]);
-  const kinds = "deployments,statefulsets,daemonsets,cronjobs,jobs,pods";
-  const workloads = (await Promise.all(scopes.map((scope) => getItems(kubectl, [kinds, ...scope])))).flat();
+    ? [{}]
+    : stackNamespaces(config).map(({ name }) => ({ namespace: name }));
+  const workloads = (await Promise.all(scopes.map((scope) => kubectl.list(allKinds, scope)))).flat();
   return JSON.stringify(workloads.map((workload) => workload["spec"]));
 }
 
@@ -164,8 +163,8 @@ export async function repairRegistry({ stack, log }: Run): Promise<void> {
     // A new host may have another address.
     const name = `part-${clusterRegistry.name}`;
     const policy = planNetworkPolicies(planConnections(config), config.namespaces).find((each) => each.name === name);
-    const patch = ["--type", "merge", "-p", JSON.stringify({ spec: { ingress: policy?.spec.ingress } })];
-    await kubectl.call(["patch", "networkpolicy", name, "-n", namespace, "--field-manager", "quorum-hosts", ...patch]);
+    const patch = { spec: { ingress: policy?.spec.ingress } };
+    await kubectl.patch("networkpolicies", { name, namespace }, patch, { manager: "quorum-hosts" });
     using registry = await RegistryConnection.open(kubectl, namespace, registryStartSeconds);
     for (const [build, { digest }] of Object.entries(config.images.builds)) {
       const path = repositoryPath(config.images, build);

@@ -83,13 +83,19 @@ export function credentialsFor(host: string, { images }: Config): RegistryCreden
   return given?.password.startsWith("unset:") === true ? undefined : given;
 }
 
+interface NodeInfo {
+  readonly operatingSystem?: string;
+  readonly architecture?: string;
+}
+
 /** The platforms of the cluster's nodes; undefined if unknown, as before the cluster exists. */
 async function nodePlatforms(stack: Stack): Promise<string[] | undefined> {
-  const path = '{range .items[*]}{.status.nodeInfo.operatingSystem}/{.status.nodeInfo.architecture}{"\\n"}{end}';
   try {
     const { kubectl } = await openStackCluster(stack);
-    const output = await kubectl.call(["get", "nodes", "--request-timeout=10s", "-o", `jsonpath=${path}`]);
-    const platforms = [...new Set(output.split("\n").filter((line) => line !== ""))];
+    const nodes = await kubectl.list<{ status?: { nodeInfo?: NodeInfo } }>("nodes", {}, { timeoutSeconds: 10 });
+    const platformOf = ({ operatingSystem = "", architecture = "" }: NodeInfo = {}) =>
+      `${operatingSystem}/${architecture}`;
+    const platforms = [...new Set(nodes.map(({ status }) => platformOf(status?.nodeInfo)))];
     return platforms.length === 0 ? undefined : platforms;
   } catch {
     return undefined;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { exceededDeadline, lastLinesAnnotation, wasStopped } from "../../engine/diagnosis/job-failure.ts";
 import { logMask } from "../../engine/diagnosis/log-mask.ts";
-import { type Kubectl, KubectlError } from "../../engine/kubernetes/kubectl.ts";
+import { type Kubectl, ApiError } from "../../engine/kubernetes/kubectl.ts";
 import {
   type LiveEvent,
   podSpecOf,
@@ -100,7 +100,8 @@ async function readRun(
   kubectl: Kubectl,
   { metadata: { namespace = "default", name, uid } }: KubeObject,
 ): Promise<{ job: KubeObject | undefined; pods: KubeObject[] }> {
-  const job = await getOne(kubectl, "job", namespace, name);
+  // In this order: the pods of a Job that has ended are then final.
+  const job = await getOne(kubectl, "jobs", namespace, name);
   const pods = await getMany(kubectl, "pods", namespace, `batch.kubernetes.io/controller-uid=${String(uid)}`);
   return { job: job?.metadata["uid"] === uid ? job : undefined, pods: newestFirst(pods) };
 }
@@ -127,8 +128,8 @@ const withoutLog = (lines: readonly string[]): string[] =>
 /** A run can be deleted the moment it ends, by its TTL or the history limits. Its events stay. */
 async function reportDeleted({ kubectl, log }: JobRun, job: KubeObject): Promise<boolean> {
   const { namespace = "default", uid } = job.metadata;
-  const selector = `--field-selector=involvedObject.uid=${String(uid)}`;
-  const events = (await getPermitted<LiveEvent>(kubectl, ["events", "-n", namespace, selector])) ?? [];
+  const fields = `involvedObject.uid=${String(uid)}`;
+  const events = (await getPermitted<LiveEvent>(kubectl, "events", { namespace, fields })) ?? [];
   const end = events.find(({ reason = "" }) => /^(Completed|\w+Exceeded|PodFailurePolicy)$/.test(reason));
   const succeeded = end?.reason === "Completed";
   const failure = end === undefined ? "was deleted or replaced before it had a result" : `failed: ${end.message}`;
@@ -138,5 +139,5 @@ async function reportDeleted({ kubectl, log }: JobRun, job: KubeObject): Promise
 
 /** The result of a run does not depend on its log, which an account may not be allowed to read or to store. */
 function unlessRefused(error: unknown): undefined {
-  if (!(error instanceof KubectlError)) throw error;
+  if (!(error instanceof ApiError)) throw error;
 }

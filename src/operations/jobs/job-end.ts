@@ -6,7 +6,7 @@ import { Evidence } from "../../engine/diagnosis/evidence.ts";
 import { StartDeadline, type StartLimit } from "../../engine/diagnosis/start-deadline.ts";
 import { pause } from "../../system/process.ts";
 import { specOf, statusOf } from "../../engine/kubernetes/live-fields.ts";
-import { hasReason, NoResponseError } from "../../system/kubectl-errors.ts";
+import { hasReason, NoResponseError } from "../../system/kube-api/api-error.ts";
 import { type Log, printToStderr } from "../../system/output.ts";
 import { isProgressLine, type JobProgress, podsOfJob, readProgress } from "./job-progress.ts";
 import { patch } from "./live-runs.ts";
@@ -72,10 +72,9 @@ export async function waitForJob(kubectl: Kubectl, job: KubeObject, options: Wai
     for (const line of progress.lines) if (!shown.includes(line)) log?.(line);
     shown = progress.lines;
   };
-  // Each question starts kubectl, so a long run is asked less often.
   for (; ; await pause(performance.now() - startedAt < 30_000 ? 500 : 2000)) {
     try {
-      const present = await getOne(kubectl, "job", namespace, name);
+      const present = await getOne(kubectl, "jobs", namespace, name);
       if (present === undefined)
         throw new JobDeletedError(`Job ${namespace}/${name} was deleted; run the command again`);
       const conditions = conditionsOf(present);
@@ -124,7 +123,7 @@ async function lastPod(kubectl: Kubectl, namespace: string, job: string): Promis
   const last = await lastPodOf(kubectl, namespace, job);
   if (last === undefined) return { exitCode: undefined, lines: [] };
   const { containerStatuses = [] } = statusOf(last);
-  const log = (await kubectl.call(["logs", last.metadata.name, "-n", namespace]).catch(() => "")).trimEnd();
+  const log = (await kubectl.logs({ name: last.metadata.name, namespace }).catch(() => "")).trimEnd();
   const lines = log === "" ? [] : log.split("\n").filter((line) => !isProgressLine(line));
   return { exitCode: containerStatuses[0]?.state?.terminated?.exitCode, lines };
 }
@@ -143,7 +142,7 @@ export async function runningPod(
   job: string,
   limit: Omit<StartLimit, "log">,
 ): Promise<string> {
-  const selection = ["-n", namespace, "-l", `batch.kubernetes.io/job-name=${job}`];
+  const selection = { namespace, labels: `batch.kubernetes.io/job-name=${job}` };
   const deadline = new StartDeadline(kubectl, selection, { ...limit, log: printToStderr });
   for (;;) {
     const [pod] = await podsOfJob(kubectl, namespace, job);
@@ -151,7 +150,7 @@ export async function runningPod(
     if (pod !== undefined && containerStatuses?.some(({ state }) => state?.running !== undefined))
       return pod.metadata.name;
     if (phase === "Failed" || (await deadline.isOver())) {
-      const present = await getOne(kubectl, "job", namespace, job);
+      const present = await getOne(kubectl, "jobs", namespace, job);
       const lines = present === undefined ? [] : await explainJob(kubectl, present);
       throw new Error([`the pod of Job ${namespace}/${job} is not running`, ...lines].join("\n"));
     }

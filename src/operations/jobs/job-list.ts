@@ -33,7 +33,7 @@ export async function listJobs(run: JobRun, json = false): Promise<void> {
   const { kubectl, log } = run;
   const namespaceOf = (job: Job) => run.namespaces[namespaceRoleOf(job)];
   const namespaces = [...new Set(Object.values(run.jobs).map(namespaceOf))];
-  const found = await Promise.all(namespaces.map((each) => getMany(kubectl, "cronjobs,jobs", each, jobLabel)));
+  const found = await Promise.all(namespaces.map((each) => getMany(kubectl, ["cronjobs", "jobs"], each, jobLabel)));
   const objects = newestFirst(found.flat());
   const states = Object.entries(run.jobs).map(([name, job]): JobState => {
     const own = objects.filter(

@@ -50,7 +50,7 @@ const cannotStart = ({ state }: ContainerStatus): boolean => /Err|BackOff|Invali
 
 async function progressOf(kubectl: Kubectl, pod: KubeObject, container: ContainerStatus): Promise<JobProgress> {
   const { name, namespace = "default", labels = {} } = pod.metadata;
-  const log = await kubectl.call(["logs", name, "-n", namespace, "-c", container.name, "--tail=20"]).catch(() => "");
+  const log = await kubectl.logs({ name, namespace, container: container.name }, { tailLines: 20 }).catch(() => "");
   const lines = log.trimEnd().split("\n");
   const last = lines.findLast(isProgressLine);
   if (last === undefined) {

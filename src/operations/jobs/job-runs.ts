@@ -32,7 +32,7 @@ export async function runJob(run: JobRun, name: string, deployChanged: DeployCha
 }
 
 async function runScheduled(run: JobRun, namespace: string, name: string): Promise<boolean> {
-  const cronJob = await getOne(run.kubectl, "cronjob", namespace, name);
+  const cronJob = await getOne(run.kubectl, "cronjobs", namespace, name);
   if (cronJob === undefined)
     throw new Error(`CronJob ${namespace}/${name} does not exist; create it with npx quorum up`);
   const { suspend, concurrencyPolicy } = specOf(cronJob);
@@ -67,7 +67,7 @@ async function runOnce(run: JobRun, namespace: string, name: string, deployChang
     return true;
   }
   await repeatJob(kubectl, last, deletionSeconds);
-  return followRun(run, name, (await getOne(kubectl, "job", namespace, last.metadata.name)) ?? last, repeatToFollow);
+  return followRun(run, name, (await getOne(kubectl, "jobs", namespace, last.metadata.name)) ?? last, repeatToFollow);
 }
 
 /** A Job for a manual run of a CronJob, with changes to its pods. */

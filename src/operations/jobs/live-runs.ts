@@ -1,11 +1,9 @@
 import type { Config } from "../../config/parse.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { specOf, statusOf, trueCondition } from "../../engine/kubernetes/live-fields.ts";
-import { getItems } from "../../engine/kubernetes/read-objects.ts";
 import { newestFirst } from "../../engine/kubernetes/workload-pods.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { jobLabel } from "../../plan/jobs/index.ts";
-import { parseJson } from "../../plan/util/index.ts";
 
 /** Context of the job commands. */
 export interface JobRun {
@@ -20,8 +18,7 @@ export interface JobRun {
 
 /** The Jobs of a job, the latest first. */
 export async function runsOf(kubectl: Kubectl, namespace: string, job: string): Promise<KubeObject[]> {
-  const args = ["jobs", "-n", namespace, "-l", `${jobLabel}=${job}`, "--show-managed-fields"];
-  return newestFirst(await getItems(kubectl, args));
+  return newestFirst(await kubectl.list("jobs", { namespace, labels: `${jobLabel}=${job}` }, { managedFields: true }));
 }
 
 /** Whether a Job has pods, or will get some. A rollback suspends the one-off Jobs. */
@@ -37,21 +34,19 @@ export const titleOf = ({ metadata }: KubeObject): string => `${metadata.namespa
 export const hasSucceededSince = (cronJob: KubeObject | undefined, time: string): boolean =>
   (statusOf(cronJob).lastSuccessfulTime ?? "") > time;
 
-export async function createJob(kubectl: Kubectl, job: KubeObject): Promise<KubeObject> {
-  const created = await kubectl.call(["create", "--validate=ignore", "-o", "json", "-f", "-"], {
-    input: JSON.stringify(job),
-  });
-  return parseJson(created, "kubectl's output") as KubeObject;
+export function createJob(kubectl: Kubectl, job: KubeObject): Promise<KubeObject> {
+  return kubectl.create(job, { validation: "Ignore" });
 }
 
 /** Merges fields into an object, and returns the result. */
-export async function patch(
+export function patch(
   kubectl: Kubectl,
   { kind, metadata: { name, namespace = "default" } }: KubeObject,
   fields: object,
-  ...flags: string[]
+  subresource?: "status",
 ): Promise<KubeObject> {
-  const change = ["--type=merge", "--field-manager=quorum-job-run", "-p", JSON.stringify(fields), ...flags];
-  const patched = await kubectl.call(["patch", kind.toLowerCase(), name, "-n", namespace, ...change, "-o", "json"]);
-  return parseJson(patched, "kubectl's output") as KubeObject;
+  return kubectl.patch({ kind }, { name, namespace }, fields, {
+    manager: "quorum-job-run",
+    ...(subresource && { subresource }),
+  });
 }

@@ -104,8 +104,7 @@ export async function startAlone(
     released = await patch(kubectl, held, { spec: { parallelism, activeDeadlineSeconds: deadline } });
     return released;
   } finally {
-    const remove = ["delete", "job", name, "-n", namespace, "--ignore-not-found", "--wait=false"];
-    if (released === undefined) await kubectl.call(remove, { evenIfInterrupted: true });
+    if (released === undefined) await kubectl.delete("jobs", { name, namespace }, { evenIfInterrupted: true });
   }
 }
 
@@ -129,11 +128,11 @@ async function listAsActive(run: Caller, cronJob: KubeObject, job: KubeObject): 
   const { name, namespace = "default" } = cronJob.metadata;
   const reference = { ...identityOf(job), uid: job.metadata["uid"] };
   for (;;) {
-    const present = (await getOne(run.kubectl, "cronjob", namespace, name)) ?? cronJob;
+    const present = (await getOne(run.kubectl, "cronjobs", namespace, name)) ?? cronJob;
     const status = { active: [...(statusOf(present).active ?? []), reference] };
     const metadata = { resourceVersion: present.metadata["resourceVersion"] };
     try {
-      return void (await patch(run.kubectl, cronJob, { metadata, status }, "--subresource=status"));
+      return void (await patch(run.kubectl, cronJob, { metadata, status }, "status"));
     } catch (error) {
       if (isForbidden(error))
         return run.log(

@@ -1,12 +1,12 @@
 import type { Config } from "../../config/parse.ts";
-import { isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
+import { isForbidden, type Kubectl, type ResourceType } from "../../engine/kubernetes/kubectl.ts";
 import { podLabelsOf, servingKinds } from "../../engine/kubernetes/live-fields.ts";
-import { getItems } from "../../engine/kubernetes/read-objects.ts";
 import { newestFirst } from "../../engine/kubernetes/workload-pods.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { manifestLabel, namespaceRoleOf, type SecuredPods } from "../../plan/calls/index.ts";
 import { jobLabel } from "../../plan/jobs/index.ts";
 import { list, suggestion } from "../../plan/util/index.ts";
+import type { ReadOptions } from "../../system/kube-api/client.ts";
 import { printToStderr } from "../../system/output.ts";
 
 /** A service or a job of the stack file, or an entry of its manifests or charts. */
@@ -49,7 +49,14 @@ export function selectMembers<Item extends Member>(all: readonly Item[], names: 
   return names.length === 0 ? all : all.filter(({ name }) => names.includes(name));
 }
 
-export const allKinds = "deployments,statefulsets,daemonsets,cronjobs,jobs,pods";
+export const allKinds: readonly ResourceType[] = [
+  "deployments",
+  "statefulsets",
+  "daemonsets",
+  "cronjobs",
+  "jobs",
+  "pods",
+];
 
 const labelOf = { service: "app", job: jobLabel, entry: manifestLabel } as const;
 
@@ -60,25 +67,24 @@ export function belongsTo({ name, kind, namespace }: Member, object: KubeObject)
 }
 
 /**
- * Reads the workloads and pods of members, with one process for each namespace. The roles of people do not reach the namespaces of charts
- * and manifests, so such entries are left out, unless no other member remains.
+ * Reads the workloads and pods of members. The roles of people do not reach the namespaces of charts and manifests, so such entries are
+ * left out, unless no other member remains.
  *
  * @param kinds what to read, for a caller that needs less
- * @param flags of `kubectl get`
  */
 export async function readMembers<Item extends Member>(
   kubectl: Kubectl,
   members: readonly Item[],
-  kinds: string = allKinds,
-  flags: readonly string[] = [],
+  kinds: ResourceType | readonly ResourceType[] = allKinds,
+  options?: ReadOptions,
 ): Promise<(Item & LiveMember)[]> {
   const [only] = members.length === 1 ? members : [];
   // Only the pods of an entry have its label.
-  const selector = only === undefined || only.kind === "entry" ? [] : ["-l", `${labelOf[only.kind]}=${only.name}`];
+  const labels = only === undefined || only.kind === "entry" ? undefined : `${labelOf[only.kind]}=${only.name}`;
   const namespaces = [...new Set(members.map(({ namespace }) => namespace))];
   const hidden: Item[] = [];
   const read = (namespace: string): Promise<KubeObject[]> =>
-    getItems(kubectl, [kinds, "-n", namespace, ...selector, ...flags]).catch((error: unknown) => {
+    kubectl.list(kinds, { namespace, labels }, options).catch((error: unknown) => {
       const inside = members.filter((member) => member.namespace === namespace);
       hidden.push(...inside);
       if (!isForbidden(error) || hidden.length === members.length || inside.some(({ kind }) => kind !== "entry"))

@@ -1,4 +1,4 @@
-import { type Kubectl, KubectlError } from "../../engine/kubernetes/kubectl.ts";
+import { type Kubectl, ApiError } from "../../engine/kubernetes/kubectl.ts";
 import { podSpecOf, statusOf } from "../../engine/kubernetes/live-fields.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { list } from "../../plan/util/index.ts";
@@ -75,12 +75,10 @@ async function podStart(kubectl: Kubectl, pod: KubeObject): Promise<Start> {
 /** NaN for an empty log, and for one that cannot be read, which the reading of its lines has reported. */
 async function firstLineTime(kubectl: Kubectl, { metadata }: KubeObject, container: string): Promise<number> {
   const signal = AbortSignal.timeout(readMilliseconds);
-  const source = [metadata.name, "-n", metadata.namespace ?? "default", "-c", container];
-  const text = await kubectl
-    .call(["logs", ...source, "--timestamps", "--limit-bytes=64"], { signal })
-    .catch((error: unknown) => {
-      if (!signal.aborted && !(error instanceof KubectlError)) throw error;
-      return "";
-    });
+  const source = { name: metadata.name, namespace: metadata.namespace ?? "default", container };
+  const text = await kubectl.logs(source, { timestamps: true, limitBytes: 64 }, { signal }).catch((error: unknown) => {
+    if (!signal.aborted && !(error instanceof ApiError)) throw error;
+    return "";
+  });
   return Date.parse(/^\d{4}-\S+/.exec(text)?.[0] ?? "");
 }

@@ -1,11 +1,10 @@
-import type { ChildProcess } from "node:child_process";
-import { createInterface } from "node:readline";
+import { setMaxListeners } from "node:events";
 import { logMask, plainText } from "../../engine/diagnosis/log-mask.ts";
 import { hasReason, isNodeFailure, type Kubectl, NoResponseError } from "../../engine/kubernetes/kubectl.ts";
 import { type ContainerStatus, podSpecOf, specOf, statusOf } from "../../engine/kubernetes/live-fields.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { mapLimited } from "../../system/concurrency.ts";
-import { endOf } from "../../system/process.ts";
+import type { ContainerName, LogQuery } from "../../system/kube-api/client.ts";
 import type { LiveMember } from "./live-app.ts";
 
 export interface LogLine {
@@ -35,7 +34,7 @@ interface Source {
   readonly key: string;
 }
 
-/** Each is a process here. */
+/** An API server allows 100 requests at once on a connection. */
 const maxStreams = 50;
 const readsAtATime = 8;
 /** A node that is up delivers this many lines in this time. */
@@ -47,14 +46,14 @@ export class PodLogs {
   /** The time of each source's last printed line. */
   readonly #printedUntil = new Map<string, string>();
   readonly #streams = new Map<string, Promise<void>>();
-  readonly #children = new Set<ChildProcess>();
   /** IDs of the containers that had ended when their log was read. */
   readonly #complete = new Set<string | undefined>();
   readonly #masks = new Map<string, ReturnType<typeof logMask>>();
-  #isStopped = false;
+  readonly #stop = new AbortController();
 
   constructor(settings: LogSettings) {
     this.#settings = settings;
+    setMaxListeners(0, this.#stop.signal);
   }
 
   /**
@@ -71,20 +70,19 @@ export class PodLogs {
       const hasPrevious = state?.waiting === undefined && lastState?.terminated !== undefined;
       const isShort = this.#settings.warn !== undefined && tail !== -1 && tail <= shortLog.lines;
       const call = isShort ? { signal: AbortSignal.timeout(shortLog.milliseconds) } : {};
-      const runs = [...(hasPrevious ? [["--previous"]] : []), []].map((flags) =>
-        this.#settings.kubectl
-          .call([...this.#args(source), `--tail=${tail}`, ...flags], call)
-          .catch((error: unknown) => {
-            // The pod or its previous container has just been deleted.
-            if (hasReason(error, "NotFound", "NotServed", "BadRequest")) return "";
-            const { warn } = this.#settings;
-            const isSilent = call.signal?.aborted === true || error instanceof NoResponseError || isNodeFailure(error);
-            if (warn === undefined || !isSilent) throw error;
-            const { nodeName = "" } = specOf(source.pod);
-            if (flags.length === 0)
-              warn(`the log of ${source.name} is missing, as no answer came from node ${nodeName}`);
-            return "";
-          }),
+      const query = { ...this.#query(source), tailLines: tail === -1 ? undefined : tail };
+      const runs = [...(hasPrevious ? [true] : []), undefined].map((previous) =>
+        this.#settings.kubectl.logs(containerOf(source), { ...query, previous }, call).catch((error: unknown) => {
+          // The pod or its previous container has just been deleted.
+          if (hasReason(error, "NotFound", "NotServed", "BadRequest")) return "";
+          const { warn } = this.#settings;
+          const isSilent = call.signal?.aborted === true || error instanceof NoResponseError || isNodeFailure(error);
+          if (warn === undefined || !isSilent) throw error;
+          const { nodeName = "" } = specOf(source.pod);
+          if (previous === undefined)
+            warn(`the log of ${source.name} is missing, as no answer came from node ${nodeName}`);
+          return "";
+        }),
       );
       const [parse, ...texts] = await Promise.all([this.#parserOf(source), ...runs]);
       return texts.flatMap((text) => text.split("\n")).flatMap((line) => parse(line) ?? []);
@@ -122,26 +120,20 @@ export class PodLogs {
   }
 
   [Symbol.dispose](): void {
-    this.#isStopped = true;
-    for (const child of this.#children) child.kill();
+    this.#stop.abort();
   }
 
   async #stream(source: Source): Promise<void> {
     const parse = await this.#parserOf(source);
-    if (this.#isStopped) return;
-    const child = this.#settings.kubectl.start([...this.#args(source), "--follow"]);
-    this.#children.add(child);
-    createInterface({ input: child.stdout, crlfDelay: Infinity }).on("line", (text) => {
+    const { signal } = this.#stop;
+    for await (const text of this.#settings.kubectl.followLog(containerOf(source), this.#query(source), signal)) {
       const line = parse(text);
-      if (line !== undefined && !this.#isStopped) this.#settings.print(line);
-    });
-    await endOf(child).finally(() => this.#children.delete(child));
+      if (line !== undefined && !signal.aborted) this.#settings.print(line);
+    }
   }
 
-  #args({ pod: { metadata }, status, key }: Source): string[] {
-    const since = this.#printedUntil.get(key) ?? this.#settings.since?.toISOString();
-    const container = [metadata.name, "-n", metadata.namespace ?? "default", "-c", status.name];
-    return ["logs", ...container, "--timestamps", ...(since === undefined ? [] : [`--since-time=${since}`])];
+  #query({ key }: Source): LogQuery {
+    return { timestamps: true, sinceTime: this.#printedUntil.get(key) ?? this.#settings.since?.toISOString() };
   }
 
   /** Parses a source's lines from now on, and drops those that were printed: the API's start time is in whole seconds. */
@@ -159,6 +151,12 @@ export class PodLogs {
     };
   }
 }
+
+const containerOf = ({ pod: { metadata }, status }: Source): ContainerName => ({
+  name: metadata.name,
+  namespace: metadata.namespace ?? "default",
+  container: status.name,
+});
 
 function sourcesOf(members: readonly LiveMember[]): Source[] {
   return members.flatMap(({ name, kind, pods }) =>

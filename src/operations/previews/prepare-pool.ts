@@ -2,7 +2,6 @@ import { basename } from "node:path";
 import { poolSize } from "../../config/ephemeral.ts";
 import type { Config } from "../../config/parse.ts";
 import { type Kubectl, LiveObjects, systemNamespace } from "../../engine/kubernetes/kubectl.ts";
-import { getItems } from "../../engine/kubernetes/read-objects.ts";
 import { describe, identityOf, type KubeObject } from "../../engine/runtime/objects.ts";
 import { renderForReview } from "../../engine/session/render-program.ts";
 import { Stack, workspace } from "../../engine/stack-file/load-stack.ts";
@@ -124,7 +123,7 @@ function refuseUnconfined({ hostnames }: Pool, objects: readonly KubeObject[], f
 
 /** A copy of the template's StorageClass that deletes a volume with its claim, as the account cannot delete retained volumes. */
 async function deletingClass(kubectl: Kubectl, name: string, source: string | undefined): Promise<ChartObject[]> {
-  const found = (await getItems(kubectl, ["storageclasses"])).find(({ metadata }) =>
+  const found = (await kubectl.list("storageclasses")).find(({ metadata }) =>
     source === undefined
       ? mapOf(metadata["annotations"])["storageclass.kubernetes.io/is-default-class"] === "true"
       : metadata.name === source,
@@ -153,7 +152,7 @@ async function writePool(run: Run, kubectl: Kubectl, pool: Pool, planned: readon
     throw new Error(
       `quorum:ephemeral.namespaces is ${pool.size}, but stack ${lost.stack} is in ${lost.namespace}; delete it first with npx quorum down`,
     );
-  // kubectl goes on after an object that fails, and no permission may be granted without its limits.
+  // An apply goes on after an object that fails, and no permission may be granted without its limits.
   const isGrant = ({ kind }: KubeObject): boolean => kind === "RoleBinding";
   await kubectl.apply([systemNamespaceObject, ...objects.filter((object) => !isGrant(object))], { dryRun: false });
   await kubectl.apply(objects.filter(isGrant), { dryRun: false });

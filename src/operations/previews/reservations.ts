@@ -1,5 +1,5 @@
-import { hasReason, type Kubectl, recordsNamespace } from "../../engine/kubernetes/kubectl.ts";
-import { getItems, getMany } from "../../engine/kubernetes/read-objects.ts";
+import { hasReason, type Kubectl, recordsNamespace, type ResourceType } from "../../engine/kubernetes/kubectl.ts";
+import { getMany } from "../../engine/kubernetes/read-objects.ts";
 import { identityOf } from "../../engine/runtime/objects.ts";
 import { previewLabel } from "../../plan/platform/index.ts";
 import { type Pool, writable } from "../../plan/previews/index.ts";
@@ -32,7 +32,7 @@ export async function chooseNamespace(kubectl: Kubectl, { name, template }: Pool
   const taken = await listReservations(kubectl, name);
   const own = taken.find((each) => each.stack === stack);
   if (own !== undefined) return own.namespace;
-  const prepared = (await getItems(kubectl, ["namespaces", "-l", `${previewLabel}=${name}`])).flatMap(({ metadata }) =>
+  const prepared = (await kubectl.list("namespaces", { labels: `${previewLabel}=${name}` })).flatMap(({ metadata }) =>
     metadata.name === name || metadata.deletionTimestamp !== undefined ? [] : metadata.name,
   );
   const free = prepared.find((each) => !taken.some(({ namespace }) => namespace === each));
@@ -53,9 +53,7 @@ export async function reserveNamespace(kubectl: Kubectl, pool: PoolId, stack: st
     if (name === tried) return name;
     const metadata = { name, namespace: pool.name, labels: { [reservedLabel]: stack } };
     try {
-      await kubectl.call(["create", "-f", "-"], {
-        input: JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata }),
-      });
+      await kubectl.create({ apiVersion: "v1", kind: "ConfigMap", metadata });
       return name;
     } catch (error) {
       if (!hasReason(error, "AlreadyExists")) throw error;
@@ -73,7 +71,7 @@ export async function freeNamespace(run: Run): Promise<void> {
   if (stack.config().prepared !== true) return;
   const { config, kubectl } = await openStackCluster(stack);
   const name = config.namespaces.apps;
-  const left = await getMany(kubectl, Object.values(writable).flat().join(), name, `!${previewLabel}`);
+  const left = await getMany(kubectl, Object.values(writable).flat() as ResourceType[], name, `!${previewLabel}`);
   await kubectl.remove(left.map(identityOf), timeoutSeconds);
   await (await import("../images/cluster-images.ts")).deletePreviewImages(run);
   await kubectl.remove([{ apiVersion: "v1", kind: "ConfigMap", namespace: recordsNamespace(), name }], timeoutSeconds);

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { ownerLabel } from "../../../components/platform/stack-labels.ts";
 import { releaseLabel, recordsNamespace, systemNamespaceObject } from "../../engine/inventory/inventory.ts";
 import { hasReason, isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
@@ -73,7 +74,13 @@ export async function storeApp(kubectl: Kubectl, id: ReleaseOwner, release: Rele
 
 /** Stores a new release. Fails if another run has taken its number. */
 export async function createRelease(kubectl: Kubectl, id: ReleaseOwner, release: Release): Promise<void> {
-  const create = () => kubectl.call(["create", "-f", "-"], { input: JSON.stringify(releaseObject(id, release)) });
+  const object = releaseObject(id, release);
+  const create = () =>
+    kubectl.create(object, { idempotent: true }).catch(async (error: unknown) => {
+      // An API server that fails may have stored it without answering.
+      const live = hasReason(error, "AlreadyExists") ? await kubectl.find(object, object.metadata) : undefined;
+      if (!["data", "binaryData"].every((field) => isDeepStrictEqual(live?.[field], object[field]))) throw error;
+    });
   await create().catch(async (error: unknown) => {
     // The Pulumi CLI has no Lease, with which the direct engine creates the namespace.
     if (!hasReason(error, "NotFound")) throw error;

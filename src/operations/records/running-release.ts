@@ -52,9 +52,9 @@ export async function runningDigests(
 }
 
 async function readServices(kubectl: Kubectl, location: ImageLocation, stack: string): Promise<KubeObject[]> {
-  const selector = `${stackLabel}=${stack},${ownerLabel}=${location.owner ?? ""}`;
-  const query = ["deployments,statefulsets,daemonsets", "-n", location.appsNamespace, "-l", selector];
-  return (await getPermitted(kubectl, query)) ?? [];
+  const labels = `${stackLabel}=${stack},${ownerLabel}=${location.owner ?? ""}`;
+  const selection = { namespace: location.appsNamespace, labels };
+  return (await getPermitted(kubectl, ["deployments", "statefulsets", "daemonsets"], selection)) ?? [];
 }
 
 /** The digests of a stack's builds in the containers of workloads, by name; undefined for an image without one. */

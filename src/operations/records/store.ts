@@ -66,21 +66,24 @@ export async function updateStore(
   namespace: string,
   change: (values: StoredValues) => StoredValues,
 ): Promise<void> {
+  let sent: string | undefined;
   for (let attempts = 1; ; attempts++) {
-    const live = await getOne(kubectl, "secret", namespace, name);
+    const live = await getOne(kubectl, "secrets", namespace, name);
     if (live !== undefined && live.metadata.labels?.[ownerLabel] !== owner)
       throw new Error(
         `Secret ${namespace}/${name} belongs to another repository; give stack ${stack} its own namespaces in quorum:namespaces`,
       );
+    // An API server that fails may have stored it without answering, and the repeated request then conflicts with it.
+    if (sent !== undefined && valueAt(live, ["data", secretStoreEntry]) === sent) return;
     const before = live === undefined ? {} : valuesOf(live);
     const secrets = change(before);
     if (JSON.stringify(secrets) === JSON.stringify(before)) return;
     const labels = { "app.kubernetes.io/managed-by": "quorum", [storeLabel]: stack, [ownerLabel]: owner };
     const metadata = { name, namespace, labels, resourceVersion: live?.metadata["resourceVersion"] };
-    const data = { [secretStoreEntry]: Buffer.from(JSON.stringify({ format, secrets })).toString("base64") };
-    const input = JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata, data });
+    sent = Buffer.from(JSON.stringify({ format, secrets })).toString("base64");
+    const object = { apiVersion: "v1", kind: "Secret", metadata, data: { [secretStoreEntry]: sent } };
     try {
-      await kubectl.call([live === undefined ? "create" : "replace", "--validate=ignore", "-f", "-"], { input });
+      await kubectl[live === undefined ? "create" : "update"](object, { validation: "Ignore", idempotent: true });
       return;
     } catch (error) {
       const isConflict = hasReason(error, "Conflict", "AlreadyExists");

@@ -26,7 +26,7 @@ export async function guardEphemeral({ stack, options }: Run): Promise<void> {
     ...entries.flatMap(({ namespace }) => namespace ?? []),
   ];
   const found =
-    (await getPermitted(kubectl, ["namespaces", "-l", `kubernetes.io/metadata.name in (${names.join()})`])) ?? [];
+    (await getPermitted(kubectl, "namespaces", { labels: `kubernetes.io/metadata.name in (${names.join()})` })) ?? [];
   const foreign = found.flatMap(({ metadata: { name, labels = {} } }) =>
     labels[stackLabel] === stack.name && labels[ownerLabel] === config.owner ? [] : name,
   );

@@ -12,7 +12,7 @@ export type ReadyPods = ReadonlyMap<string, readonly string[]>;
 export async function readReadyPods(kubectl: Kubectl, config: Config): Promise<ReadyPods | undefined> {
   const services = serviceNamespaces(config);
   const lists = await Promise.all(
-    [...new Set(services.values())].map((name) => getPermitted(kubectl, ["pods", "-n", name])),
+    [...new Set(services.values())].map((namespace) => getPermitted(kubectl, "pods", { namespace })),
   );
   if (lists.includes(undefined)) return undefined;
   const pods = lists

@@ -6,7 +6,7 @@ import type { Config } from "../../config/parse.ts";
 import { serviceNamespaces } from "../../engine/diagnosis/cause.ts";
 import { readDelivery } from "../../engine/inventory/delivered.ts";
 import { isOurs, plainHome } from "../../engine/inventory/stack-home.ts";
-import { type Kubectl, KubectlError, LiveObjects } from "../../engine/kubernetes/kubectl.ts";
+import { type Kubectl, ApiError, LiveObjects } from "../../engine/kubernetes/kubectl.ts";
 import { servingKinds } from "../../engine/kubernetes/live-fields.ts";
 import { identityOf, type KubeObject } from "../../engine/runtime/objects.ts";
 import { hasUnknown } from "../../engine/runtime/registration.ts";
@@ -183,7 +183,7 @@ export async function changedWorkloads(run: Run, { kubectl, workloads, releases 
   const compared = desired.filter((object) => before.find(identityOf(object)) !== undefined && !hasUnknown(object));
   // The API server adds its defaults. If it refuses a change, the objects are compared without them, and so differ.
   const outcomes = await kubectl.apply(compared, { dryRun: true }).catch((error: unknown) => {
-    if (error instanceof KubectlError) return compared;
+    if (error instanceof ApiError) return compared;
     throw error;
   });
   // A workload that no release has may be the user's own, and stay.

@@ -28,7 +28,7 @@ export async function withUnstarted(
   );
   if (open.every((release) => writtenClaims(servicesIn(release.config)).length === 0)) return [...releases];
   const namespaces = [...new Set([config.namespaces.apps, ...serviceNamespaces(config).values()])];
-  const lists = await Promise.all(namespaces.map((name) => getPermitted(kubectl, ["pods", "-n", name])));
+  const lists = await Promise.all(namespaces.map((namespace) => getPermitted(kubectl, "pods", { namespace })));
   const pods = lists
     .flatMap((items) => items ?? [])
     .filter(({ metadata }) => metadata.labels?.[runLabel] === undefined);

@@ -13,7 +13,7 @@ import type { StackCluster } from "../stack/open-cluster.ts";
 
 /** The architectures of the cluster's nodes. For an account that may not list them, these are the two that servers commonly have. */
 export async function nodeArchitectures({ kubectl }: StackCluster): Promise<string[]> {
-  const nodes = (await getPermitted(kubectl, ["nodes"])) ?? [];
+  const nodes = (await getPermitted(kubectl, "nodes")) ?? [];
   const found = new Set(nodes.map((node) => String(valueAt(node, ["status", "nodeInfo", "architecture"]))));
   return found.size > 0 ? [...found] : ["amd64", "arm64"];
 }

@@ -28,8 +28,8 @@ export async function awaitEarlierMigrations(run: Run, kubectl: Kubectl): Promis
   if (names.length === 0 && !defaultsOf(config.edition).protectsMigrations) return [];
   const members = membersOf(config).filter(({ kind }) => kind !== "entry");
   const namespaces = [...new Set(members.map(({ namespace }) => namespace))];
-  const read = async (kind: string, selector: string) => {
-    const found = namespaces.map((namespace) => getPermitted(kubectl, [kind, "-n", namespace, "-l", selector]));
+  const read = async (type: "jobs" | "pods", labels: string) => {
+    const found = namespaces.map((namespace) => getPermitted(kubectl, type, { namespace, labels }));
     return (await Promise.all(found)).flatMap((items) => items ?? []);
   };
   const earlier = (await read("jobs", `${stackLabel}=${run.stack.name},${jobLabel}`)).filter(

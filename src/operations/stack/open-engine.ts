@@ -203,6 +203,7 @@ export async function openSession(run: Run, secrets: "required" | "available" = 
     services: serviceNamespaces(config),
     visitors: visitorRequests(config),
     offNodes: run.offNodes,
+    failingNodes: run.failingNodes,
     hasNoHostSteps: (config.controlPlane.mode === "existing" || run.offNodes !== undefined) && !hasOwnCode(workspace),
     logIn: config.controlPlane.mode === "kubeadm" && !config.controlPlane.local ? () => logIn(stack) : undefined,
     hidesSecrets: run.hidesSecrets,

@@ -51,6 +51,8 @@ export interface Run<Own = object> {
   readonly advice?: Advice;
   /** Set by `skipUnchangedHosts`, if the run goes on without the hosts. */
   readonly offNodes?: OffNodes;
+  /** Set if the run has reached all of several hosts, one of which may fail before it ends. */
+  readonly failingNodes?: OffNodes | undefined;
   /** Set with `offNodes`, if steps that only this version of quorum changes wait for a later run. */
   readonly defersHostSteps?: boolean;
   /** Set if the app is that of a release instead of the checkout's: what the new release records. */

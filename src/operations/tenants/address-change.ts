@@ -15,10 +15,7 @@ export async function addressChangeLines(kubectl: Kubectl, before: Offer | undef
   const { publicAddresses: addresses = [], className, behindProxy } = offer?.ingress ?? {};
   const previous = before?.ingress?.publicAddresses;
   if (previous === undefined || addresses.length === 0 || previous.join() === addresses.join()) return [];
-  const [ingresses = [], tenants] = await Promise.all([
-    getPermitted(kubectl, ["ingresses", "-A"]),
-    readTenants(kubectl),
-  ]);
+  const [ingresses = [], tenants] = await Promise.all([getPermitted(kubectl, "ingresses"), readTenants(kubectl)]);
   const records = ingresses.flatMap((ingress) => {
     const { labels: { [stackLabel]: stack, [ownerLabel]: owner } = {} } = ingress.metadata;
     // The Ingresses of cert-manager's challenges have no stack.

@@ -28,7 +28,7 @@ export interface Tenant extends Pick<Offer, "stack" | "owner"> {
 
 /** The tenants that are deployed in a cluster. */
 export async function readTenants(kubectl: Kubectl): Promise<Tenant[]> {
-  const found = (await getPermitted(kubectl, ["configmaps", "-A", "-l", tenantLabel])) ?? [];
+  const found = (await getPermitted(kubectl, "configmaps", { labels: tenantLabel })) ?? [];
   return found
     .filter(({ metadata }) => metadata.name === tenantRecord)
     .map(({ metadata: { namespace = "", labels = {} }, data }) => ({

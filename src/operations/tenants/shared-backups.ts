@@ -17,15 +17,8 @@ export async function refuseSharedBackups(run: Run): Promise<void> {
   if (config.backup === undefined || !(offersPlatform(config) || offerOf(config) !== undefined) || lacksKubeconfig(run))
     return;
   const place = claimRepository(stack.config({ secrets: "available" }).backup?.repository ?? "", stack.name, "");
-  const query = [
-    "secrets",
-    "-A",
-    "-l",
-    `${stackLabel}=${stack.name}`,
-    "--field-selector",
-    `metadata.name=${volumeBackupName}`,
-  ];
-  const owners = ((await readForGuard(stack, (kubectl) => getPermitted(kubectl, query))) ?? [])
+  const selection = { labels: `${stackLabel}=${stack.name}`, fields: `metadata.name=${volumeBackupName}` };
+  const owners = ((await readForGuard(stack, (kubectl) => getPermitted(kubectl, "secrets", selection))) ?? [])
     .filter(({ data }) =>
       Object.entries(mapOf(data)).some(
         ([key, value]) =>

@@ -1,7 +1,7 @@
 import type { ClusterRecordFile } from "../../config/record-file.ts";
 import { isToolContext } from "../../local/tool-clusters.ts";
 import type { ReadApiPath } from "./scrape-targets.ts";
-import { isForbidden } from "../../system/kubectl-errors.ts";
+import { isForbidden } from "../../system/kube-api/api-error.ts";
 
 /** A cluster has no ID of its own, but its namespace kube-system cannot be deleted. */
 export async function readClusterId(read: ReadApiPath): Promise<string | undefined> {

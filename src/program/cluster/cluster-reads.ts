@@ -2,8 +2,9 @@ import { writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseJson } from "../../plan/util/index.ts";
-import { hasReason, KubectlError } from "../../system/kubectl-errors.ts";
-import { KubectlClient, resourceName } from "../../system/kubectl.ts";
+import { hasReason, ApiError } from "../../system/kube-api/api-error.ts";
+import type { ResourceType } from "../../system/kube-api/resources.ts";
+import { KubectlClient } from "../../system/kubectl.ts";
 import { toolPath } from "../../local/tools.ts";
 import { inTemporaryDirectory } from "../../system/files.ts";
 import { projectRoot } from "../../system/paths.ts";
@@ -18,7 +19,7 @@ export interface StackCluster {
 /** Timeout of a request, so that a preview does not wait for a cluster that is down. */
 const timeoutSeconds = 10;
 
-/** Provides kubectl for a stack's cluster. If the kubeconfig is a string, it is written to a temporary file. */
+/** Provides a client of a stack's cluster. If the kubeconfig is a string, it is written to a temporary file. */
 export async function withCluster<Result>(
   { kubeconfig, context }: StackCluster,
   use: (kubectl: KubectlClient) => Promise<Result>,
@@ -36,16 +37,12 @@ export async function withCluster<Result>(
   });
 }
 
-/** The result of `kubectl get`; undefined if the object, its kind or the path does not exist. */
-async function read<Value>(
-  kubectl: KubectlClient,
-  subject: string,
-  args: readonly string[],
-): Promise<Value | undefined> {
+/** The result of a request; undefined if the object, its kind or the path does not exist. */
+async function read<Value>(subject: string, request: Promise<Value>): Promise<Value | undefined> {
   try {
-    return parseJson(await kubectl.call(["get", ...args]), "kubectl's output") as Value;
+    return await request;
   } catch (error) {
-    if (!(error instanceof KubectlError)) throw error;
+    if (!(error instanceof ApiError)) throw error;
     if (hasReason(error, "NotFound", "NotServed")) return undefined;
     throw new Error(`${subject} cannot be read: ${error.message}`, { cause: error });
   }
@@ -57,8 +54,7 @@ export function readObject<Value>(
   { apiVersion, kind, name }: { readonly apiVersion: string; readonly kind: string; readonly name: string },
   namespace: string,
 ): Promise<Value | undefined> {
-  const args = [resourceName({ apiVersion, kind }), name, "-n", namespace, "-o", "json"];
-  return read(kubectl, `${kind} ${namespace}/${name}`, args);
+  return read(`${kind} ${namespace}/${name}`, kubectl.find<Value>({ apiVersion, kind }, { namespace, name }));
 }
 
 /** Kinds of an API, given as `group/version`; empty if the cluster does not serve it. */
@@ -69,12 +65,19 @@ export async function readKinds(kubectl: KubectlClient, apiVersion: string): Pro
 
 /** The API server's response at a path; undefined if nothing exists there. */
 export function readPath<Value>(kubectl: KubectlClient, path: string): Promise<Value | undefined> {
-  return read(kubectl, path, ["--raw", path]);
+  return read(
+    path,
+    kubectl.read(path).then((text) => parseJson(text, "the API server's response") as Value),
+  );
 }
 
-/** All objects of a kind in a namespace, or of a cluster-scoped kind. */
-export async function readAll<Value>(kubectl: KubectlClient, kinds: string, namespace?: string): Promise<Value[]> {
-  const within = namespace === undefined ? [] : ["-n", namespace];
-  const found = await read<{ items: Value[] }>(kubectl, `the cluster's ${kinds}`, [kinds, ...within, "-o", "json"]);
-  return found?.items ?? [];
+type Plural = Extract<ResourceType, string>;
+
+/** All objects of these types. @param namespace @default all */
+export async function readAll<Value>(
+  kubectl: KubectlClient,
+  types: Plural | readonly Plural[],
+  namespace?: string,
+): Promise<Value[]> {
+  return (await read(`the cluster's ${String(types)}`, kubectl.list<Value>(types, { namespace }))) ?? [];
 }

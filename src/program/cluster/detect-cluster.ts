@@ -34,7 +34,6 @@ export async function withDetectedCluster(context: StackContext): Promise<StackC
   if (cluster === undefined) return context;
   const record = config.cluster;
   if (record !== undefined) {
-    // One client, which sends the many reads through one kubectl.
     await withCluster(cluster, (kubectl) => compareRecord((at) => readPath(kubectl, at), record, context));
     return context;
   }

@@ -3,7 +3,7 @@ import { text as textOf } from "node:stream/consumers";
 import type { Config } from "../../config/parse.ts";
 import { authoritySecret, serverName, serves, type TlsServer } from "../../plan/catalog/index.ts";
 import type { KubectlClient } from "../../system/kubectl.ts";
-import { forwardPort } from "../../system/port-forward.ts";
+import { forwardPort } from "../../system/service-forward.ts";
 import { readObject } from "./cluster-reads.ts";
 
 /** Location of a monitoring component, and how its certificate is verified. */
@@ -37,7 +37,7 @@ export async function connectToPart(
   signal?: AbortSignal,
 ): Promise<PartConnection> {
   const secure = tls && { servername: tls.serverName, ca: await readAuthority(kubectl, namespace, tls.secret) };
-  const forward = await forwardPort(kubectl, { namespace, ...target }, undefined, signal);
+  const forward = await forwardPort(kubectl, { namespace, ...target }, signal);
   const request = async (path: string, json?: unknown): Promise<string> => {
     const post = json === undefined ? {} : { method: "POST", headers: { "content-type": "application/json" } };
     const options = {

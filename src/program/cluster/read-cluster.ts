@@ -38,7 +38,7 @@ import {
   type ReadApiPath,
   readItems,
 } from "./scrape-targets.ts";
-import { isForbidden } from "../../system/kubectl-errors.ts";
+import { isForbidden } from "../../system/kube-api/api-error.ts";
 import { readOffer } from "./read-offer.ts";
 import { previewLabel } from "../../plan/platform/index.ts";
 

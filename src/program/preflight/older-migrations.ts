@@ -29,7 +29,7 @@ export async function warnAboutOlderMigrations({ config, access, images }: Stack
   if (cluster === undefined) return;
   const live = await withCluster(
     cluster,
-    (kubectl) => readAll<LiveWorkload>(kubectl, "jobs,deployments", config.namespaces.apps),
+    (kubectl) => readAll<LiveWorkload>(kubectl, ["jobs", "deployments"], config.namespaces.apps),
     // A cluster that cannot be read is reported by the steps that need it.
   ).catch(() => []);
   const imagesOf = (kind: string, matches: (labels: Readonly<Record<string, string>>) => boolean) =>

@@ -15,8 +15,10 @@ export async function warnAboutDeniedCalls({ config, access, connections }: Stac
   const warnings = await withCluster(cluster, async (kubectl) => {
     const found = calls.map(async (call) => {
       const { namespace, service } = call;
-      const policies = await readAll<IngressPolicy>(kubectl, "networkpolicies", namespace);
-      const labels = call.labels ?? (service === undefined ? {} : await selectorOf(kubectl, service, namespace));
+      const [policies, labels] = await Promise.all([
+        readAll<IngressPolicy>(kubectl, "networkpolicies", namespace),
+        call.labels ?? (service === undefined ? {} : selectorOf(kubectl, service, namespace)),
+      ]);
       if (labels === undefined) return `${call.why} refers to ${service ?? ""}, but ${namespace} has no such Service`;
       return refusalOf(call, labels, policies, config.namespaces[call.place]);
     });
@@ -32,7 +34,7 @@ async function selectorOf(
 ): Promise<Readonly<Record<string, string>> | undefined> {
   const found = await readObject<{ readonly spec: { readonly selector?: Record<string, string> } }>(
     kubectl,
-    { apiVersion: "v1", kind: "services", name },
+    { apiVersion: "v1", kind: "Service", name },
     namespace,
   );
   return found && (found.spec.selector ?? {});

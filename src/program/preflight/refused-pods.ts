@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
 import { exemptsTenants, type PodSource, refusedPodsWarning, remoteDenials } from "../../plan/security/index.ts";
-import { parseJson } from "../../plan/util/index.ts";
 import { withCluster } from "../cluster/cluster-reads.ts";
 import type { StackContext } from "../context.ts";
 import { knownCluster } from "../known-value.ts";
@@ -16,15 +15,14 @@ export async function warnAboutRefusedPods({ config, access, connections }: Stac
   if (cluster === undefined) return;
   const others = connections.places.map((role) => `metadata.namespace!=${namespaces[role]}`).join();
   const sources = await withCluster(cluster, async (kubectl) => {
-    const read = async (kinds: string, selector: string) => {
-      const text = await kubectl.call(["get", kinds, "--all-namespaces", "--field-selector", selector, "-o", "json"]);
-      return (parseJson(text, "kubectl's output") as { items: PodSource[] }).items;
-    };
-    const workloads = read("deployments,daemonsets,statefulsets,cronjobs", others);
-    const all = (await Promise.all([workloads, read("configmaps", "metadata.name=local-path-config")])).flat();
+    const lists = await Promise.all([
+      kubectl.list<PodSource>(["deployments", "daemonsets", "statefulsets", "cronjobs"], { fields: others }),
+      kubectl.list<PodSource>("configmaps", { fields: "metadata.name=local-path-config" }),
+    ]);
+    const all = lists.flat();
     if (!exemptsTenants(config) || refusedPodsWarning(all, refuses) === undefined) return all;
-    const tenants = (await kubectl.call(["get", "namespaces", "-l", tenantLabel, "-o", "name"])).split("\n");
-    return all.filter(({ metadata }) => !tenants.includes(`namespace/${metadata.namespace ?? ""}`));
+    const tenants = (await kubectl.list("namespaces", { labels: tenantLabel })).map(({ metadata }) => metadata.name);
+    return all.filter(({ metadata }) => !tenants.includes(metadata.namespace ?? ""));
     // A cluster that cannot be read is reported by the steps that need it.
   }).catch(() => []);
   const warning = refusedPodsWarning(sources, refuses);

@@ -1,18 +1,25 @@
-import { existsSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readStatus } from "../../../src/cli/app/app-status.ts";
 import { PodLogs } from "../../../src/operations/pods/pod-logs.ts";
 import type { Outline, OutlinedMember } from "../../../src/operations/records/outline.ts";
 import { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
+import { type ApiHandler, forbidden, ok, readFrom, refuse } from "../../support/fake-api/requests.ts";
+import { listenApi } from "../../support/fake-api/server.ts";
 import { object } from "../../support/engine-objects.ts";
-import { fakeProgram } from "../../support/fake-program.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 const web = { name: "web", kind: "service", namespace: "apps" } as OutlinedMember;
 const labels = { app: "web" };
 const since = new Date(Date.now() - 3 * 3_600_000).toISOString();
-const client = () => new Kubectl({ path: "kubectl", access: { kubeconfig: "/dev/null", context: "test" } });
+
+async function client(handler: ApiHandler): Promise<Kubectl> {
+  const kubeconfig = join(temporaryDirectory(), "kubeconfig");
+  const clusters = [{ name: "test", cluster: { server: await listenApi(handler) } }];
+  writeFileSync(kubeconfig, JSON.stringify({ clusters, contexts: [{ name: "test", context: { cluster: "test" } }] }));
+  return new Kubectl({ path: "kubectl", access: { kubeconfig, context: "test" } });
+}
 
 const podOn = (nodeName: string, isReady: boolean) =>
   object("Pod", `web-${nodeName}`, {
@@ -42,21 +49,18 @@ async function statusWith({ isMarked = true, readsNodes = true }) {
     status: { observedGeneration: 1, replicas: 1, updatedReplicas: 1, readyReplicas: ready, availableReplicas: ready },
   });
   const conditions = [{ type: "Ready", status: isMarked ? "Unknown" : "True", lastTransitionTime: since }];
-  const print = (...items: object[]) => `echo '${JSON.stringify({ items })}'`;
-  const asked = join(temporaryDirectory(), "asked");
-  fakeProgram(
-    "kubectl",
-    `case "$*" in
-  *"get nodes"*) ${readsNodes ? print(object("Node", "b", { status: { conditions } })) : "echo 'Error from server (Forbidden)' >&2; exit 1"};;
-  *"get deployments"*) ${print(deployment, podOn("b", !isMarked))};;
-  *web-b*) touch ${asked}; exec sleep 600;;
-  *) exit 1;;
-esac`,
-  );
+  const objects = [object("Node", "b", { status: { conditions } }), deployment, podOn("b", !isMarked)];
+  let hasAsked = false;
+  const kubectl = await client((request) => {
+    if (request.resource === "nodes" && !readsNodes) return forbidden(request);
+    if (request.name !== "web-b" || request.subresource === undefined) return readFrom(objects, request);
+    hasAsked = true;
+    return new Promise(() => undefined);
+  });
   const outline = { members: [web], hasOwnHosts: true } as unknown as Outline;
-  const settings = { kubectl: client(), outline, isNamed: false, checksAll: true, nodeSeconds: 1 };
+  const settings = { kubectl, outline, isNamed: false, checksAll: true, nodeSeconds: 1 };
   const { checkPods } = await readStatus([web], settings);
-  return { ...(await checkPods()), hasAsked: existsSync(asked) };
+  return { ...(await checkPods()), hasAsked };
 }
 
 test("right after a host has failed, status stops waiting for it, and names it", async () => {
@@ -77,16 +81,11 @@ test.each([
 });
 
 test("logs prints the lines of the other nodes", async () => {
-  fakeProgram(
-    "kubectl",
-    `case "$*" in
-  *web-a*) echo "${since} listening";;
-  *) echo 'Error from server: Get "https://192.0.2.12:10250/containerLogs": dial tcp 192.0.2.12:10250: connect: no route to host' >&2; exit 1;;
-esac`,
-  );
+  const noRoute = 'Get "https://192.0.2.12:10250/containerLogs": dial tcp 192.0.2.12:10250: connect: no route to host';
+  const kubectl = await client(({ name }) => (name === "web-a" ? ok(`${since} listening\n`) : refuse("", noRoute)));
   const lines: string[] = [];
   const warn = (line: string) => void lines.push(line);
-  using logs = new PodLogs({ kubectl: client(), print: ({ text }) => warn(text), warn, showsUnmasked: true });
+  using logs = new PodLogs({ kubectl, print: ({ text }) => warn(text), warn, showsUnmasked: true });
   await logs.printPresent([{ ...web, workloads: [], pods: [podOn("a", true), podOn("b", false)] }], 10);
   expect(lines).toEqual(["the log of web-b is missing, as no answer came from node b", "listening"]);
 });

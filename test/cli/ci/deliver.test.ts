@@ -2,10 +2,11 @@ import { generateKeyPairSync } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { operatorKinds } from "../../support/fake-api/client.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 import { broken } from "../../support/stored-cluster.ts";
 
 const runInClone = installedCopy();
@@ -99,7 +100,8 @@ test("a mistake in the last stack's file stops it before the first", async () =>
 });
 
 test("start on a context pins tags and waits for certificates, as up does", async () => {
-  await fakeKubectl();
+  const { cluster } = await fakeKubectl();
+  cluster.kinds.push(...operatorKinds.filter(({ apiVersion }) => apiVersion.includes("cert-manager.io/")));
   // A chart of cert-manager with one object. Like the real helm, this one reads its values: otherwise writing them could fail.
   const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "cert-manager" } };
   fakeProgram("helm", `cat >/dev/null; echo '${JSON.stringify(object)}'`);

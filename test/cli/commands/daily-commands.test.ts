@@ -3,8 +3,9 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl } from "../../support/served-programs.ts";
-import type { Response, StoredCluster, StoredObject } from "../../support/stored-cluster.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import { type ApiAnswer, type ApiRequest, ok } from "../../support/fake-api/requests.ts";
+import type { StoredCluster, StoredObject } from "../../support/stored-cluster.ts";
 
 vi.setConfig({ testTimeout: 120_000 });
 const runInClone = installedCopy();
@@ -37,14 +38,13 @@ async function run(line: string, code = 0): Promise<string> {
 /** The cluster after `up`, which runs only once. */
 let objects: readonly StoredObject[] | undefined;
 
-/** @param responses the answers to the verbs of kubectl that reach a pod */
-async function deployed(responses: Readonly<Record<string, Response>> = {}): Promise<StoredCluster> {
-  const { cluster } = await fakeKubectl();
+/** @param answers to the verbs that reach a pod */
+async function deployed(answers: Partial<Record<ApiRequest["verb"], ApiAnswer>> = {}): Promise<StoredCluster> {
+  let isDeployed = false;
+  const { cluster } = await fakeKubectl(({ verb }) => (isDeployed ? answers[verb] : undefined));
   if (objects === undefined) await run("up");
   cluster.put(...(objects ??= cluster.objects));
-  const answer = cluster.kubectl.bind(cluster);
-  cluster.kubectl = (args, input) =>
-    Object.entries(responses).find(([verb]) => args.includes(verb))?.[1] ?? answer(args, input);
+  isDeployed = true;
   return cluster;
 }
 
@@ -87,7 +87,7 @@ test("restart says how long the new pods took", async () => {
 });
 
 test("logs prints each line behind its source, and masks secrets", async () => {
-  const cluster = await deployed({ logs: { code: 0, text: `${new Date().toISOString()} GET /${paymentKey}\n` } });
+  const cluster = await deployed({ log: ok(`${new Date().toISOString()} GET /${paymentKey}\n`) });
   const { metadata, spec } = webOf(cluster).spec?.["template"] as Required<Pick<StoredObject, "metadata" | "spec">>;
   const status = { containerStatuses: [{ name: "web", containerID: "1", state: { running: {} } }] };
   const start = (name: string) =>
@@ -106,7 +106,6 @@ test("alert test says that the receiver has accepted its notification", async ()
   });
   await once(alertmanager.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void alertmanager.close());
-  const text = `Forwarding from 127.0.0.1:${(alertmanager.address() as AddressInfo).port}\n`;
-  await deployed({ "port-forward": { code: 0, text, keepsRunning: true } });
+  await deployed({ portforward: { port: (alertmanager.address() as AddressInfo).port } });
   expect(await run("alert test author")).toContain("author has accepted a test notification");
 });

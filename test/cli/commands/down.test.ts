@@ -1,6 +1,7 @@
 import { expect, test, vi } from "vitest";
+import { refuse } from "../../support/fake-api/requests.ts";
+import { serveApi } from "../../support/fake-api/server.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { serveProgram } from "../../support/served-programs.ts";
 import { keyOf, StoredCluster, type StoredObject } from "../../support/stored-cluster.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 
@@ -39,18 +40,10 @@ async function deployShop() {
   const ofKind = (kind: string) => cluster.objects.filter((object) => object.kind === kind);
   /** `deletions` is the number of deletions that succeed before one fails. */
   const faults = { deletions: Infinity };
-  await serveProgram("kubectl", "-f -", (args, input) => {
-    if (args.includes("delete") && faults.deletions-- === 0)
-      return { code: 1, text: "error: the connection is lost\n" };
-    const patched = ofKind("PersistentVolume").find(
-      ({ metadata }) => args.includes("patch") && args.includes(metadata.name),
-    );
-    if (patched !== undefined)
-      cluster.put({
-        ...patched,
-        spec: { ...patched.spec, ...(JSON.parse(args[args.indexOf("-p") + 1] ?? "") as StoredObject).spec },
-      });
-    const response = cluster.kubectl(args, input);
+  await serveApi((request) => {
+    if (request.verb === "delete" && faults.deletions-- === 0)
+      return refuse("InternalError", "the deletion has failed");
+    const response = cluster.respond(request);
     // A provisioner may be part of the stack, so this one ends with the stack's Services.
     const bound = ofKind("PersistentVolumeClaim").map(({ spec }) => spec?.["volumeName"]);
     for (const volume of ofKind("Service").length > 0 ? ofKind("PersistentVolume") : [])
@@ -104,7 +97,7 @@ test("a namespace with another stack's objects stays, with its claims and with a
   cluster.put(claim("posts", ofBlog), volumeOf(claim("posts")), inApps("Deployment", "blog", ofBlog, { template }));
   const { code, text } = await run("down --delete-data --yes");
   expect(code, text).toBe(0);
-  expect(text).toMatch(/what remains:\n[^]*Namespace apps: it holds Deployment blog of stack blog\n/);
+  expect(text).toMatch(/what remains:\n[^]*Namespace apps: it holds PersistentVolumeClaim posts of stack blog\n/);
   expect(text).toContain("PersistentVolumeClaim apps/web-data: Deployment blog uses it");
   expect(text).not.toContain("kubectl");
   expect([names("PersistentVolumeClaim"), names("Deployment"), names("StatefulSet")]).toEqual([

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { releaseObject } from "../../../src/operations/records/release.ts";
 import { object } from "../../support/engine-objects.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 
 const runInClone = installedCopy();
 

@@ -1,10 +1,12 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { packageRoot } from "../../../src/system/paths.ts";
 import { runProcess } from "../../../src/system/process.ts";
+import { items, notFound, ok } from "../../support/fake-api/requests.ts";
+import { listenApi } from "../../support/fake-api/server.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 
@@ -24,7 +26,7 @@ describe("fill", () => {
       mkdirSync(at("data/.quorum-fill/half"), { recursive: true });
     }
     const config = {
-      "quorum:controlPlane": { mode: "existing", context: "c" },
+      "quorum:controlPlane": { mode: "existing", context: "c", kubeconfig: at("kubeconfig") },
       "quorum:platform": "shared",
       "quorum:images": { registry: "localhost:5001", digests: "allowed" },
       // A database's volume takes dumps too, but an archive is still copied.
@@ -39,20 +41,24 @@ describe("fill", () => {
       status: { availableReplicas: 1 },
     };
     const pod = { metadata: { name: "fill-db-data" }, spec, status: { phase: "Running" } };
+    const server = await listenApi((request) => {
+      const { verb, resource } = request;
+      if (resource === "pods") {
+        if (verb === "create") writeFileSync(at("pod"), "");
+        if (verb === "delete") rmSync(at("pod"), { force: true });
+        if (verb === "list") return items(existsSync(at("pod")) ? [pod] : []);
+        return verb === "get" && !existsSync(at("pod")) ? notFound(request) : ok(pod);
+      }
+      if (resource === "deployments") return verb === "list" ? items([db]) : ok(db);
+      return verb === "get" && resource === "persistentvolumeclaims" ? ok(db) : undefined;
+    });
+    const contexts = [{ name: "c", context: { cluster: "c" } }];
+    writeFileSync(at("kubeconfig"), stringify({ clusters: [{ name: "c", cluster: { server } }], contexts }));
     fakeProgram(
       "kubectl",
-      `cd ${directory}; shift 4
-case "$1 $2" in
-  "exec "*) script=\${*: -3:1}
-    DIRECTORY= PGDATA_DIRECTORY= RELEASE=17 OVERWRITE=yes OWNERS=own exec sh -c "\${script/data=\\/mnt\\/volume/data=$PWD/data}" fill "\${*: -1}";;
-  "create -f") tee made; if grep -q '"kind":"Pod"' made; then touch pod; fi;;
-  "delete pod") rm -f pod;;
-  "get pod") echo '${JSON.stringify(pod)}';;
-  "get pods") if [ -e pod ]; then echo '${JSON.stringify({ items: [pod] })}'; else echo '{"items": []}'; fi;;
-  "get deployments,statefulsets") echo '${JSON.stringify({ items: [db] })}';;
-  "get deployment" | "get pvc") echo '${JSON.stringify(db)}';;
-  "get "*) echo '{"items": []}';;
-esac`,
+      `cd ${directory}; [[ "$*" == *" exec "* ]] || exit 1
+script=\${*: -3:1}
+DIRECTORY= PGDATA_DIRECTORY= RELEASE=17 OVERWRITE=yes OWNERS=own exec sh -c "\${script/data=\\/mnt\\/volume/data=$PWD/data}" fill "\${*: -1}"`,
     );
     const words = ["fill", "db/data", "-", "--yes", "--overwrite", "--timeout", "5", "--config-file", at("stack.yaml")];
     // Without quorum's own kubectl.

@@ -4,14 +4,14 @@ import { expect, it, vi } from "vitest";
 import { stringify } from "yaml";
 import { failureOf } from "../../support/failure.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
-import { KubectlError } from "../../../src/system/kubectl-errors.ts";
+import { ApiError } from "../../../src/system/kube-api/api-error.ts";
 
 const cluster = vi.hoisted(() => ({ answers: {} }));
 vi.mock("../../../src/program/cluster/cluster-reads.ts", () => ({
   withCluster: (_cluster: unknown, use: (kubectl: object) => unknown) => use({}),
   readPath: (_kubectl: unknown, path: string) => {
     const [, answer] = Object.entries(cluster.answers).find(([known]) => path.startsWith(known)) ?? [];
-    const cause = new KubectlError(["Error from server (Forbidden)"]);
+    const cause = new ApiError({ reason: "Forbidden" });
     return answer === undefined
       ? Promise.reject(new Error(`you may not read ${path}`, { cause }))
       : Promise.resolve(answer);

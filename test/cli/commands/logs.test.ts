@@ -2,11 +2,14 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { parts } from "../../../src/plan/catalog/index.ts";
+import { ok } from "../../support/fake-api/requests.ts";
+import { serveApi } from "../../support/fake-api/server.ts";
 import { object } from "../../support/engine-objects.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { serveProgram } from "../../support/served-programs.ts";
-import { type Response, StoredCluster } from "../../support/stored-cluster.ts";
+import { StoredCluster } from "../../support/stored-cluster.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
+import { servedPart } from "../served-part.ts";
 
 vi.setConfig({ testTimeout: 120_000 });
 const runInClone = installedCopy();
@@ -54,14 +57,10 @@ async function warningsOf({ created, runs = [created], firstLine, stored }: Hist
   });
   await once(store.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void store.close());
-  await serveProgram("kubectl", "-f -", (args, input): Response => {
-    if (args.includes("logs")) return { code: 0, text: `${ago(firstLine ?? started)} hello\n` };
-    if (!args.includes("port-forward")) return cluster.kubectl(args, input);
-    return {
-      code: 0,
-      text: `Forwarding from 127.0.0.1:${(store.address() as AddressInfo).port}\n`,
-      keepsRunning: true,
-    };
+  cluster.put(...servedPart("victoria-logs", parts.victoriaLogs.port));
+  await serveApi((request) => {
+    if (request.verb === "log") return ok(`${ago(firstLine ?? started)} hello\n`);
+    return request.verb === "portforward" ? { port: (store.address() as AddressInfo).port } : cluster.respond(request);
   });
   const { code, text } = await runInClone("logs web --since 1d --stack live", {
     "Pulumi.live.yaml": {

@@ -1,6 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { listSecrets, rotateSecret, type SecretRun } from "../../../src/operations/backup/generated-secrets.ts";
 import { usesSecret } from "../../../src/operations/backup/secret-usage.ts";
+import { generatedLabel } from "../../../src/plan/platform/index.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { type ApiHandler, items, lineOf, notFound, ok, readFrom } from "../../support/fake-api/requests.ts";
 import { failureOf } from "../../support/failure.ts";
 
 const pods = (spec: object) => ({ template: { spec } });
@@ -16,47 +19,51 @@ const deployment = (name: string, spec: object, status: object = ready) => ({
   status,
 });
 
+const secret = (name: string) => ({
+  kind: "Secret",
+  metadata: { name, namespace: "apps", creationTimestamp: "2026-01-02T03:04:05Z", labels: { [generatedLabel]: "dev" } },
+});
+
 interface Fake {
   readonly made?: boolean;
   readonly workloads?: object[];
+  readonly intercept?: ApiHandler;
 }
 
-function fake({ made = true, workloads = [] }: Fake = {}) {
+function fake({ made = true, workloads = [], intercept }: Fake = {}) {
   const calls: string[] = [];
   const inputs: string[] = [];
+  const patches: object[] = [];
   const lines: string[] = [];
+  const objects = [...workloads, ...(made ? [secret("shop-database")] : []), secret("old")];
   const run: SecretRun = {
-    kubectl: {
-      call: (args, { input } = {}) => {
-        calls.push(args.join(" "));
-        if (input !== undefined) inputs.push(input);
-        const line = args.join(" ");
-        if (line.includes("creationTimestamp")) return Promise.resolve(made ? "2026-01-02T03:04:05Z" : "");
-        if (line.startsWith("get secret ")) return Promise.resolve(made ? "secret/shop-database\n" : "");
-        if (line.startsWith("get secrets -A")) return Promise.resolve("apps/shop-database\napps/old\n");
-        if (line.startsWith("get ")) return Promise.resolve(JSON.stringify({ items: workloads }));
-        return Promise.resolve("");
-      },
-    },
+    kubectl: fakeClient(async (request) => {
+      calls.push(lineOf(request));
+      if (request.verb === "apply") inputs.push(JSON.stringify(request.body));
+      if (request.verb === "patch") patches.push(request.body);
+      return (await intercept?.(request)) ?? readFrom(objects, request);
+    }),
     stack: "dev",
     secrets: { "shop-database": { namespace: "apps", keys: ["password"], length: 24 } },
     namespaces: { apps: "apps" },
     timeoutSeconds: 1,
     log: (line) => lines.push(line),
   };
-  return { run, calls, inputs, lines };
+  return { run, calls, inputs, patches, lines };
 }
 
 describe("a rotation", () => {
   test("writes new values, replaces the pods that use them, and shows no value", async () => {
-    const { run, calls, inputs, lines } = fake({
+    const { run, calls, inputs, patches, lines } = fake({
       workloads: [deployment("shop", env("shop-database")), deployment("other", env("other-secret"))],
     });
     await rotateSecret(run, "shop-database");
     const [written = ""] = inputs;
     const value = (JSON.parse(written) as { data: Record<string, string> }).data["password"] ?? "";
     expect(Buffer.from(value, "base64").toString()).toMatch(/^[A-Za-z0-9]{24}$/);
-    expect(calls).toContain("rollout restart deployment/shop -n apps");
+    expect(calls).toContain("patch deployments apps/shop");
+    const annotations = { "kubectl.kubernetes.io/restartedAt": expect.any(String) as string };
+    expect(patches).toEqual([{ spec: { template: { metadata: { annotations } } } }]);
     expect(lines).toEqual([
       "apps/shop-database: new values for password",
       "deployment/shop: its pods are being replaced",
@@ -68,7 +75,7 @@ describe("a rotation", () => {
   test("reports when no pod needs a restart", async () => {
     const { run, calls, lines } = fake();
     await rotateSecret(run, "shop-database");
-    expect(calls.some((call) => call.startsWith("rollout"))).toBe(false);
+    expect(calls.some((call) => call.startsWith("patch"))).toBe(false);
     expect(lines.at(-1)).toMatch(/^no Deployment, StatefulSet or DaemonSet uses it/);
   });
 
@@ -98,13 +105,12 @@ describe("a rotation", () => {
 });
 
 test("the list shows the secrets and their users", async () => {
-  const { run, lines, calls } = fake({ workloads: [deployment("shop", env("shop-database"))] });
+  const { run, lines } = fake({ workloads: [deployment("shop", env("shop-database"))] });
   await listSecrets(run);
   expect(lines).toEqual([
     "apps/shop-database  password  made 2026-01-02T03:04:05Z  used by deployment/shop",
     "apps/old  no longer configured; its values cannot be generated again, so only if no pod and no stored data need them, delete it with kubectl delete secret",
   ]);
-  expect(calls.filter((call) => call.includes("secret") && call.endsWith("-o json"))).toEqual([]);
 });
 
 test.each<[string, object, boolean]>([
@@ -151,13 +157,12 @@ describe("a rotation of a password that a server has stored", () => {
     ["has no pod", []],
     ["is starting", [{ metadata: { name: "db-1" }, status: { phase: "Pending" } }]],
     ["is stopping", [{ metadata: { name: "db-1", deletionTimestamp: "2026-01-01" }, status: { phase: "Running" } }]],
-  ])("keeps the Secret while the database %s, as its clients would be locked out", async (_, items) => {
-    const { run, inputs } = fake({ workloads: [server("db", "postgres:18", "POSTGRES_PASSWORD")] });
-    const call: SecretRun["kubectl"]["call"] = (args, options) => {
-      if (args[1] === "pods") return Promise.resolve(JSON.stringify({ items }));
-      return args[2]?.startsWith("quorum-rotate") === true ? Promise.resolve("") : run.kubectl.call(args, options);
-    };
-    expect(await failureOf(() => rotateSecret({ ...run, kubectl: { call } }, "shop-database"))).toMatch(
+  ])("keeps the Secret while the database %s, as its clients would be locked out", async (_, found) => {
+    const { run, inputs } = fake({
+      workloads: [server("db", "postgres:18", "POSTGRES_PASSWORD")],
+      intercept: ({ resource }) => (resource === "pods" ? items(found) : undefined),
+    });
+    expect(await failureOf(() => rotateSecret(run, "shop-database"))).toMatch(
       /^db has 0 running pods of 1; start them all/,
     );
     expect(inputs.join()).not.toContain('"name":"shop-database"');
@@ -165,21 +170,21 @@ describe("a rotation of a password that a server has stored", () => {
 
   test("stores the value before the database has it, and continues with it after a failure", async () => {
     const workloads = [server("db", "postgres:18", "POSTGRES_PASSWORD"), server("web", "shop:1", "POSTGRES_PASSWORD")];
-    const { run } = fake({ workloads });
     const secrets = new Map<string, string>();
     const scripts: string[] = [];
-    const call: SecretRun["kubectl"]["call"] = (args, options = {}) => {
-      const [verb, kind, name = ""] = args;
-      const { input = "" } = options;
-      if (verb === "apply") secrets.set((JSON.parse(input) as { metadata: { name: string } }).metadata.name, input);
+    const intercept: ApiHandler = (request) => {
+      const { verb, resource, name = "", body, input } = request;
+      if (verb === "apply") secrets.set(name, JSON.stringify(body));
       if (verb === "delete") secrets.delete(name);
-      if (verb === "get" && name.startsWith("quorum-rotate")) return Promise.resolve(secrets.get(name) ?? "");
-      if (kind === "pods")
-        return Promise.resolve('{"items":[{"metadata":{"name":"db-1"},"status":{"phase":"Running"}}]}');
-      if (verb === "exec" && scripts.push(input) === 1) return Promise.reject(new Error("the connection broke"));
-      return run.kubectl.call(args, options);
+      if (verb === "get" && name.startsWith("quorum-rotate"))
+        return secrets.has(name) ? ok(secrets.get(name) ?? "") : notFound(request);
+      if (verb === "list" && resource === "pods")
+        return items([{ metadata: { name: "db-1" }, status: { phase: "Running" } }]);
+      if (verb === "exec" && scripts.push(input) === 1) throw new Error("the connection broke");
+      return undefined;
     };
-    const rotate = () => rotateSecret({ ...run, kubectl: { call } }, "shop-database");
+    const { run } = fake({ workloads, intercept });
+    const rotate = () => rotateSecret(run, "shop-database");
     expect(await failureOf(rotate)).toBe("the connection broke");
     expect([...secrets.keys()]).toEqual(["quorum-rotate-shop-database"]);
     await rotate();

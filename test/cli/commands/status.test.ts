@@ -3,11 +3,14 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { StatusReport } from "../../../src/cli/app/status-report.ts";
+import { parts } from "../../../src/plan/catalog/index.ts";
+import { ok } from "../../support/fake-api/requests.ts";
+import { serveApi } from "../../support/fake-api/server.ts";
 import { object } from "../../support/engine-objects.ts";
 import { type CommandRun, installedCopy } from "../../support/installed-copy.ts";
-import { serveProgram } from "../../support/served-programs.ts";
-import { type Response, StoredCluster, type StoredObject } from "../../support/stored-cluster.ts";
+import { StoredCluster, type StoredObject } from "../../support/stored-cluster.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
+import { servedPart } from "../served-part.ts";
 
 vi.setConfig({ testTimeout: 120_000 });
 const runInClone = installedCopy();
@@ -70,16 +73,15 @@ async function run(line: string, isStoreReady = true): Promise<CommandRun> {
   const prometheus = createServer((_, response) => response.end(alerts));
   await once(prometheus.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void prometheus.close());
-  const forwarding = `Forwarding from 127.0.0.1:${(prometheus.address() as AddressInfo).port}\n`;
-  await serveProgram("kubectl", "-f -", (args, input): Response => {
-    const verb = args.find((word) => ["exec", "logs", "port-forward"].includes(word));
-    if (verb === undefined) return cluster.kubectl(args, input);
-    const target = args.find((word) => /^(web-1|store-1|service\/)/.test(word));
+  cluster.put(...servedPart("prometheus", parts.prometheus.port));
+  await serveApi((request) => {
+    const { verb, name, command } = request;
+    if (!["exec", "log", "portforward"].includes(verb)) return cluster.respond(request);
     // During a command, the global console is the command's.
-    console.log(`> ${verb} ${target}`);
-    if (verb === "port-forward") return { code: 0, text: forwarding, keepsRunning: true };
-    if (verb === "logs" || target !== "web-1") return { code: 0, text: "" };
-    return { code: 0, text: args.includes("cat") ? unansweredSocket : "open /tmp/notes.db\n" };
+    console.log(`> ${verb} ${name}`);
+    if (verb === "portforward") return { port: (prometheus.address() as AddressInfo).port };
+    if (verb === "log" || name !== "web-1") return ok("");
+    return ok(command.includes("cat") ? unansweredSocket : "open /tmp/notes.db\n");
   });
   return runInClone(line, files);
 }
@@ -89,7 +91,7 @@ const printedLines = (text: string): string[] => text.split("\n").filter((line) 
 test("the table is printed before any request to a healthy pod or to Prometheus", async () => {
   const [before, after] = (await run("status")).text.split(/^ +store +1\/1 .* ready$/m);
   expect(before).not.toContain("> ");
-  for (const request of ["exec web-1", "logs web-1", "exec store-1", "port-forward service/prometheus"])
+  for (const request of ["exec web-1", "log web-1", "exec store-1", "portforward prometheus-0"])
     expect(after).toContain(`> ${request}`);
 });
 
@@ -109,9 +111,9 @@ test("what the slow checks find follows the table, corrects its row, and decides
 
 test("a failing pod is diagnosed once, before the table, so that its row needs no correction", async () => {
   const [before, after] = (await run("status", false)).text.split(/^ +store +0\/1 .* crashing$/m);
-  expect(before?.match(/^> .*/gm)).toEqual(["> logs store-1"]);
+  expect(before?.match(/^> .*/gm)).toEqual(["> log store-1"]);
   expect(after).toMatch(/^store exited with code 1/m);
-  expect(after).not.toMatch(/> logs store-1|the state of store/);
+  expect(after).not.toMatch(/> log store-1|the state of store/);
 });
 
 test("--json is one document, with the results of the slow checks", async () => {

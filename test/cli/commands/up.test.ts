@@ -6,7 +6,7 @@ import { stringify } from "yaml";
 import { packageRoot } from "../../../src/system/paths.ts";
 import { runProcess } from "../../../src/system/process.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { fakeKubectl } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 /** A module that logs each read of a file by the process. */

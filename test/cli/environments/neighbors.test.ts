@@ -5,7 +5,8 @@ import { parse } from "yaml";
 import { object } from "../../support/engine-objects.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import { fakeSsh } from "../../support/served-programs.ts";
 import type { StoredObject } from "../../support/stored-cluster.ts";
 
 vi.setConfig({ testTimeout: 120_000 });

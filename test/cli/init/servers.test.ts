@@ -4,11 +4,13 @@ import { join } from "node:path";
 import { afterAll, expect, test, vi } from "vitest";
 import { parse } from "yaml";
 import { mapOf, mapValues, valueAt } from "../../../src/plan/util/index.ts";
+import { operatorKinds } from "../../support/fake-api/client.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
-import type { Response } from "../../support/stored-cluster.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import { fakeSsh } from "../../support/served-programs.ts";
+import type { Response, StoredObject } from "../../support/stored-cluster.ts";
 import { temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const runInClone = installedCopy();
@@ -185,7 +187,18 @@ test.each<[string, Response, string]>([
 });
 
 test("the file deploys before its DNS record exists, and a colleague works from new clones", async () => {
-  const { cluster } = await fakeKubectl();
+  let holdsAtIngress: number | undefined;
+  const { cluster } = await fakeKubectl((request, { respond }) => {
+    const { verb, resource, dryRun } = request;
+    if (verb !== "apply" || dryRun) return undefined;
+    if (resource === "ingresses") holdsAtIngress ??= holds().length;
+    const response = respond(request);
+    const status = { conditions: [{ type: "Available", status: "True" }] };
+    if (resource === "apiservices") cluster.put({ ...(response.body as StoredObject), status });
+    return response;
+  });
+  cluster.kinds.push(...operatorKinds.filter(({ apiVersion }) => apiVersion.includes("cert-manager.io/")));
+  const holds = (): StoredObject[] => cluster.objects.filter(({ metadata }) => metadata.name === "quorum-acme-hold");
   const image = `${registry.host}/shop:1@${registry.image("shop", "1", ["shop"])}`;
   const compose = `services: { web: { image: "${image}", user: "1000", ports: ["80:3000"], environment: { API_TOKEN: "\${TOKEN}" } } }`;
   const { file, root, text } = await create(description("4 8100000 82000000"), {
@@ -198,18 +211,6 @@ test("the file deploys before its DNS record exists, and a colleague works from 
   const run = (line: string, records = ["203.0.113.11"], own = {}) => {
     resolve4.mockResolvedValue(records);
     return runInClone(line, { ...committed, ...own }, offline);
-  };
-  const holds = () => cluster.objects.filter(({ metadata }) => metadata.name === "quorum-acme-hold");
-  const stored = cluster.kubectl.bind(cluster);
-  let holdsAtIngress: number | undefined;
-  cluster.kubectl = (args, input) => {
-    if (args.includes("apply") && !args.includes("--dry-run=server") && input.includes('"kind":"Ingress"'))
-      holdsAtIngress ??= holds().length;
-    const response = stored(args, input);
-    const status = { conditions: [{ type: "Available", status: "True" }] };
-    if (input.includes("APIService"))
-      cluster.put(...cluster.objects.filter(({ kind }) => kind === "APIService").map((item) => ({ ...item, status })));
-    return response;
   };
 
   const secrets = ".quorum/secrets.prod.yaml";

@@ -2,9 +2,11 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { expect, test, vi } from "vitest";
+import { type ApiHandler, forbidden } from "../../support/fake-api/requests.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { installedCopy, sourceCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import { fakeSsh } from "../../support/served-programs.ts";
 import type { StoredObject } from "../../support/stored-cluster.ts";
 
 vi.setConfig({ testTimeout: 120_000 });
@@ -34,8 +36,9 @@ const run = (line: string, text: string, env = {}, runner = runInClone) =>
 /** The cluster after two releases, which are deployed only once. */
 let objects: readonly StoredObject[] | undefined;
 
-async function deployed() {
-  const { cluster, writes } = await fakeKubectl();
+/** @param intercept answers the requests after those releases */
+async function deployed(intercept?: ApiHandler) {
+  const { cluster, writes } = await fakeKubectl((request) => objects && intercept?.(request));
   for (const text of objects === undefined ? [file.replace("two", "one"), file] : [])
     expect((await run("up", text)).text).toMatch(/release \d is deployed/);
   cluster.put(...(objects ??= cluster.objects));
@@ -122,10 +125,7 @@ test.each([
 });
 
 test("a viewer who may not read releases has status", async () => {
-  const { cluster } = await deployed();
-  const answer = cluster.kubectl.bind(cluster);
-  cluster.kubectl = (args, input) =>
-    args.includes("quorum-system") ? { code: 1, text: "Error from server (Forbidden): no\n" } : answer(args, input);
+  await deployed((request) => (request.path.includes("quorum-system") ? forbidden(request) : undefined));
   expect(await run("status", file)).toMatchObject({
     code: 0,
     text: expect.stringMatching(/^ *name .*\n *web +1\/1/) as string,

@@ -1,9 +1,11 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { diagnose } from "../../../src/engine/diagnosis/diagnose.ts";
 import { Evidence } from "../../../src/engine/diagnosis/evidence.ts";
-import { type Kubectl, KubectlError } from "../../../src/engine/kubernetes/kubectl.ts";
+import { ApiError } from "../../../src/engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { object } from "../../support/engine-objects.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { items, ok } from "../../support/fake-api/requests.ts";
 
 type Fields = Record<string, unknown>;
 
@@ -63,7 +65,7 @@ async function linesOf(scene: Scene): Promise<string> {
   const initContainers = scene.sidecar === undefined ? [] : [{ name: "istio-proxy", ...scene.sidecar }];
   const podSpec = { containers: [main], initContainers, restartPolicy: scene.restartPolicy, volumes: scene.volumes };
   const pods = pod === false ? [] : [inApps("Pod", "web-1", { metadata, spec: podSpec, status })];
-  const lists: Readonly<Record<string, readonly unknown[]>> = {
+  const lists: Readonly<Record<string, readonly object[]>> = {
     events: events.map((event) => ({
       involvedObject: { kind: "Pod", name: "web-1" },
       lastTimestamp: ago(0),
@@ -78,20 +80,20 @@ async function linesOf(scene: Scene): Promise<string> {
       object("Node", "a", { status: { allocatable: { memory: "8Gi", cpu: "4" }, conditions: scene.nodeConditions } }),
     ],
   };
-  const call = ([verb, kind = ""]: readonly string[]) => {
-    if (verb === "get") return Promise.resolve(JSON.stringify({ items: lists[kind] }));
-    if (verb === "logs") return Promise.resolve(log);
+  const kubectl = fakeClient(({ verb, resource }) => {
+    if (verb === "list") return items(lists[resource] ?? []);
+    if (verb === "log") return ok(log);
     return sockets === undefined
-      ? Promise.reject(new KubectlError([scene.exec ?? 'exec: "cat": executable file not found']))
-      : Promise.resolve(sockets.join("\n"));
-  };
+      ? { exitCode: 1, stderr: scene.exec ?? 'exec: "cat": executable file not found' }
+      : ok(sockets.join("\n"));
+  });
   const get = (): Promise<KubeObject[]> =>
     secret instanceof Error
       ? Promise.reject(secret)
       : Promise.resolve([
           inApps("Secret", "web-env", { data: { [scene.secretKey ?? "KEY"]: Buffer.from(secret).toString("base64") } }),
         ]);
-  const evidence = new Evidence({ call, get } as unknown as Kubectl);
+  const evidence = new Evidence(Object.assign(kubectl, { get }));
   const found = await diagnose(workload, {
     evidence,
     pods,
@@ -150,7 +152,7 @@ describe("a crash", () => {
   });
 
   test("is not quoted if the Secrets cannot be read", async () => {
-    expect(await crash("key abcdef", { secret: new KubectlError(["forbidden"]) })).not.toContain("abcdef");
+    expect(await crash("key abcdef", { secret: new ApiError({ reason: "Forbidden" }) })).not.toContain("abcdef");
   });
 
   test("is quoted from the pod's status if the log is gone", async () => {

@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
 import { diagnose } from "../../../src/engine/diagnosis/diagnose.ts";
 import { Evidence } from "../../../src/engine/diagnosis/evidence.ts";
-import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import { specOf, templateOf } from "../../../src/engine/kubernetes/live-fields.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { object } from "../../support/engine-objects.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { ok } from "../../support/fake-api/requests.ts";
 import { previewShop } from "../../support/shop-stack.ts";
 
 /** The Job of a scheduled run that has failed. */
@@ -20,9 +21,8 @@ async function failedRun(edition: number, reason: string, settings: object = {})
 }
 
 async function explained(job: KubeObject, pods: readonly KubeObject[] = []): Promise<readonly string[] | undefined> {
-  const call = ([verb]: readonly string[]) =>
-    Promise.resolve(verb === "logs" ? "waiting for a lock\n" : '{"items":[]}');
-  return (await diagnose(job, { evidence: new Evidence({ call } as unknown as Kubectl), pods }))?.lines;
+  const kubectl = fakeClient(({ verb }) => (verb === "log" ? ok("waiting for a lock\n") : undefined));
+  return (await diagnose(job, { evidence: new Evidence(kubectl), pods }))?.lines;
 }
 
 const stopped = "night was stopped after 15 s; if it needs longer, raise jobs.night.activeDeadlineSeconds";

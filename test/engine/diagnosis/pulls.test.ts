@@ -5,6 +5,8 @@ import { runningPod } from "../../../src/operations/jobs/job-end.ts";
 import { startWorkload } from "../../../src/operations/backup/stopped-workload.ts";
 import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import { object } from "../../support/engine-objects.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { items } from "../../support/fake-api/requests.ts";
 import { shortenPauses } from "../../support/short-pauses.ts";
 
 const ago = (seconds: number) => new Date(Date.now() - seconds * 1000).toISOString();
@@ -51,12 +53,12 @@ test.each<[string, (kubectl: Kubectl) => Promise<unknown>]>([
     metadata: { creationTimestamp: ago(60) },
     status: { containerStatuses: [{ name: "web", state: { waiting: { reason: "ContainerCreating" } } }] },
   });
-  const call = ([, kind]: readonly string[]) => {
-    if (kind !== "events") return Promise.resolve(kind === "pods" ? JSON.stringify({ items: [pod] }) : "");
+  const kubectl = fakeClient(({ verb, resource }) => {
+    seconds += 5;
+    if (resource !== "events") return verb === "list" && resource === "pods" ? items([pod]) : undefined;
     seconds += 60;
-    return Promise.resolve(JSON.stringify({ items: seconds < 900 ? [event("Pulling", 60)] : [] }));
-  };
-  const counted = (args: readonly string[]) => ((seconds += 5), call(args));
-  await expect(wait({ call: counted } as unknown as Kubectl)).rejects.toThrow(/not ready|not running|0 of 1 pods/);
+    return items(seconds < 900 ? [event("Pulling", 60)] : []);
+  });
+  await expect(wait(kubectl)).rejects.toThrow(/not ready|not running|0 of 1 pods/);
   expect(seconds).toBeGreaterThan(1000);
 });

@@ -8,11 +8,13 @@ import { parse } from "yaml";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { TraefikClient } from "../../../src/engine/diagnosis/redirect-loops.ts";
 import { visitorRequests } from "../../../src/engine/diagnosis/visitor-requests.ts";
-import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import type { ScrapeJob } from "../../../src/plan/monitoring/scrape/index.ts";
 import { mapOf } from "../../../src/plan/util/index.ts";
 import { ask, fetchText, listen, startTraefik } from "../../soak/support/real-traefik.ts";
+import { object } from "../../support/engine-objects.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { readFrom } from "../../support/fake-api/requests.ts";
 import { freePort } from "../../support/free-port.ts";
 import { hangMillis } from "../../support/hang-timeout.ts";
 import { isMissing } from "../../support/missing-program.ts";
@@ -76,11 +78,18 @@ it("up finds each loop through Traefik, even before the site has a certificate",
   });
   await expect.poll(() => fetchText(httpPort, hostname, "/"), { timeout: hangMillis }).toBe("308");
   const { url, traefik } = visitorRequests(parseConfig(stack))[0]?.page ?? expect.fail();
-  const start = (args: readonly string[]) => {
-    const line = `Forwarding from 127.0.0.1:${args.includes(":443") ? httpsPort : httpPort}`;
-    return spawn("sh", ["-c", 'echo "$0"; exec cat', line]);
-  };
-  await using client = new TraefikClient({ start } as unknown as Kubectl, traefik);
+  const { namespace, service } = traefik;
+  const labels = { app: service };
+  const ports = [
+    { port: traefik.httpPort, targetPort: httpPort },
+    { port: traefik.httpsPort, targetPort: httpsPort },
+  ];
+  const live = [
+    object("Service", service, { namespace, spec: { selector: labels, ports } }),
+    object("Pod", "traefik-1", { namespace, metadata: { labels }, status: { phase: "Running" } }),
+  ];
+  const kubectl = fakeClient((request) => readFrom(live, request) ?? { port: Number(request.query.get("ports")) });
+  await using client = new TraefikClient(kubectl, traefik);
   const results = async (cases: readonly Case[], expected: boolean | undefined) => {
     for (const [name, respond] of cases) {
       answer = respond;

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { readRoutes } from "../../../src/engine/diagnosis/routes.ts";
 import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import type { KubeObject, ObjectIdentity } from "../../../src/engine/runtime/objects.ts";
-import { KubectlError } from "../../../src/system/kubectl-errors.ts";
+import { ApiError } from "../../../src/system/kube-api/api-error.ts";
 import { ownCertificate } from "../../support/own-certificate.ts";
 
 const metadata = { name: "web", namespace: "apps" };
@@ -37,9 +37,7 @@ it.each<[RegExp, KubeObject, KubeObject[] | "forbidden"]>([
 ])("the faults of route %# match %s", async (expected, route, secrets) => {
   const get = ([first]: readonly ObjectIdentity[]) => {
     if (first?.kind !== "Secret") return Promise.resolve([route]);
-    return secrets === "forbidden"
-      ? Promise.reject(new KubectlError(["Error from server (Forbidden)"]))
-      : Promise.resolve(secrets);
+    return secrets === "forbidden" ? Promise.reject(new ApiError({ reason: "Forbidden" })) : Promise.resolve(secrets);
   };
   const [state] = await readRoutes({ get } as Kubectl, [{ ...route, ...metadata, url: "https://shop.example.com" }]);
   expect(state?.faults.join()).toMatch(expected);

@@ -4,8 +4,9 @@ import { dirname, join } from "node:path";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
 import { Evidence } from "../../../src/engine/diagnosis/evidence.ts";
 import { unkeptDatabases } from "../../../src/engine/diagnosis/sqlite.ts";
-import { type Kubectl, KubectlError } from "../../../src/engine/kubernetes/kubectl.ts";
 import { object } from "../../support/engine-objects.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { type ApiAnswer, ok, refuse } from "../../support/fake-api/requests.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 /** The container's working directory; this process is its only one. */
@@ -35,7 +36,7 @@ interface Scene {
   /** Volume sources, by their directory below the working directory. */
   readonly mounts?: Readonly<Record<string, object>>;
   readonly readOnlyRootFilesystem?: boolean;
-  readonly error?: string;
+  readonly error?: ApiAnswer;
 }
 
 async function warnings({ mounts = {}, readOnlyRootFilesystem = false, error }: Scene = {}): Promise<string[]> {
@@ -46,15 +47,13 @@ async function warnings({ mounts = {}, readOnlyRootFilesystem = false, error }: 
     spec: { containers: [{ name: "web", volumeMounts, securityContext: { readOnlyRootFilesystem } }], volumes },
     status: { containerStatuses: [{ name: "web", state: { running } }] },
   });
-  const call = (args: readonly string[]): Promise<string> => {
+  const kubectl = fakeClient(({ command: [shell = "", ...words] }) => {
     calls++;
-    if (error !== undefined) return Promise.reject(new KubectlError([error]));
-    const [shell = "", ...words] = args.slice(args.indexOf("--") + 1);
     const own = words.map((word) => word.replace("/proc/[0-9]*", `/proc/${process.pid}`));
-    return Promise.resolve(spawnSync(shell, own, { cwd: app, encoding: "utf8" }).stdout);
-  };
+    return error ?? ok(spawnSync(shell, own, { cwd: app, encoding: "utf8" }).stdout);
+  });
   const subject = { name: "web", key: "services.web", entry: undefined };
-  const found = await unkeptDatabases(subject, pod, new Evidence({ call } as unknown as Kubectl));
+  const found = await unkeptDatabases(subject, pod, new Evidence(kubectl));
   return found.map((warning) => warning.replaceAll(app, "APP"));
 }
 
@@ -101,9 +100,9 @@ test("a container that can only write to claims is not looked into", async () =>
   expect(calls).toBe(0);
 });
 
-test.each(['exec: "sh": executable file not found in $PATH', "pods/exec is forbidden"])(
-  "%s is silent",
-  async (error) => {
-    expect(await warnings({ error })).toEqual([]);
-  },
-);
+test.each([
+  ["an image without a shell", { exitCode: 127, stderr: 'exec: "sh": executable file not found in $PATH' }],
+  ["a forbidden exec", refuse("Forbidden", "pods/exec is forbidden")],
+])("%s is silent", async (_title, error) => {
+  expect(await warnings({ error })).toEqual([]);
+});

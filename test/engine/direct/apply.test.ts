@@ -1,10 +1,11 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
 import { planChanges } from "../../../src/engine/planner/changes.ts";
-import { KubectlError } from "../../../src/engine/kubernetes/kubectl.ts";
 import type { Lease } from "../../../src/engine/inventory/lease.ts";
 import { type DesiredObject, identityOf, keyOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { type ApiAnswer, notServed, readFrom, refuse } from "../../support/fake-api/requests.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { desired, object } from "../../support/engine-objects.ts";
 import { applyGuarded } from "../../support/apply-guarded.ts";
@@ -55,7 +56,7 @@ function clusterWithJobs(objects: readonly KubeObject[] = []): FakeCluster {
 
 /** The outcome of an `up` after some seconds. */
 async function up(
-  cluster: FakeCluster,
+  cluster: Pick<FakeCluster, "kubectl">,
   expected: readonly DesiredObject[],
   seconds: number,
   applied?: () => Promise<void>,
@@ -114,18 +115,91 @@ test("the callback runs as soon as everything is applied, and up returns when ev
   await expect(ended).resolves.toBe("done");
 });
 
+/** A cluster behind the real client, which has each object that `write` does not refuse. */
+function writing(write: (object: KubeObject) => ApiAnswer | undefined | Promise<undefined>) {
+  const live: KubeObject[] = [];
+  const kubectl = fakeClient(async (request) => {
+    if (request.verb !== "apply" || request.dryRun) return readFrom(live, request);
+    if (request.namespace === "quorum-system") return undefined;
+    const refusal = await write(request.body);
+    if (refusal === undefined) live.push(request.body);
+    return refusal;
+  });
+  return { kubectl };
+}
+
 test.each([
-  'Error from server (InternalError): Internal error occurred: failed calling webhook "v.example.com": dial tcp 10.96.12.7:443: connect: connection refused',
-  'Error from server: conversion webhook for example.com/v1, Kind=Thing failed: Post "https://c.svc:443/": context deadline exceeded',
-])("an apply is retried until the admission webhook responds: %s", async (line) => {
-  const cluster = new FakeCluster([]);
+  [
+    "InternalError",
+    'Internal error occurred: failed calling webhook "v.example.com": dial tcp 10.96.12.7:443: connect: connection refused',
+  ],
+  [
+    "InternalError",
+    'conversion webhook for example.com/v1, Kind=Thing failed: Post "https://c.svc:443/": context deadline exceeded',
+  ],
+  ["NotFound", "the server could not find the requested resource"],
+])("an apply is retried until the admission webhook responds, or the kind is served: %s %s", async (reason, text) => {
   let refusals = 0;
-  cluster.onWrite = ({ objects }) => {
-    if (objects.some(({ metadata: { name } }) => name === "settings") && refusals++ < 3) throw new KubectlError([line]);
-  };
+  const cluster = writing(() => (refusals++ < 3 ? refuse(reason, text) : undefined));
   const { said, message } = await up(cluster, [desired(settings)], 10);
   expect(message).toBe("done");
-  expect(said).toEqual([`trying again: ${line}`]);
+  expect(said).toEqual([`trying again: Error from server (${reason}): ${text}`]);
+});
+
+test("an apply is not retried if one of its refusals is final", async () => {
+  const cluster = writing(({ kind }) => (kind === "ConfigMap" ? notServed : refuse("Forbidden", "no Secrets")));
+  const secret = object("Secret", "key", { namespace: "apps", metadata });
+  const { said, message } = await up(cluster, [desired(settings), desired(secret)], 10);
+  expect(message).toContain("no Secrets");
+  expect(said).toEqual([]);
+});
+
+describe("the writes of a wave", () => {
+  const inApps = (kind: string, name: string, apiVersion = "v1") =>
+    object(kind, name, { apiVersion, namespace: "apps", metadata });
+
+  /** The names of the objects that are written at the same time, in their order. Each write takes a second. */
+  async function roundsOf(expected: readonly DesiredObject[]): Promise<string[][]> {
+    const writes: { name: string; at: number }[] = [];
+    const cluster = writing(({ metadata: { name } }) => {
+      writes.push({ name, at: performance.now() });
+      return new Promise((resolve) => setTimeout(() => resolve(undefined), 1000));
+    });
+    await up(cluster, expected, 10);
+    return [...Map.groupBy(writes, ({ at }) => at).values()].map((round) => round.map(({ name }) => name).sort());
+  }
+
+  test("go side by side within a rank of kinds: policies, accounts and Secrets come before pods", async () => {
+    const objects = [
+      web,
+      inApps("Pod", "probe"),
+      settings,
+      inApps("Secret", "key"),
+      inApps("ServiceAccount", "account"),
+      inApps("NetworkPolicy", "deny", "networking.k8s.io/v1"),
+      inApps("NetworkPolicy", "allow", "networking.k8s.io/v1"),
+    ];
+    expect(await roundsOf(objects.map((each) => desired(each)))).toEqual([
+      ["allow", "deny"],
+      ["account"],
+      ["key", "settings"],
+      ["probe", "web"],
+    ]);
+  });
+
+  test("wait for a dependsOn between two objects of one kind", async () => {
+    const first = desired(inApps("ConfigMap", "z"));
+    const second = desired(inApps("ConfigMap", "a"), { dependencies: [first.urn] });
+    expect(await roundsOf([second, first, desired(settings)])).toEqual([["settings", "z"], ["a"]]);
+  });
+
+  test("bind a role only once it exists", async () => {
+    const objects = [
+      inApps("RoleBinding", "readers", "rbac.authorization.k8s.io/v1"),
+      inApps("Role", "reader", "rbac.authorization.k8s.io/v1"),
+    ];
+    expect(await roundsOf(objects.map((each) => desired(each)))).toEqual([["reader"], ["readers"]]);
+  });
 });
 
 test("a terminating object is re-created after its deletion, with everything in its namespace", async () => {
@@ -169,8 +243,8 @@ describe("a StatefulSet that was removed from the program", () => {
       return Promise.resolve();
     };
     Object.defineProperty(cluster, "kubectl", { value: Object.assign(kubectl, { remove }) });
-    cluster.onWrite = ({ args = [] }) => {
-      if (args[0] !== "patch" || !args.join(" ").includes('"whenDeleted":"Retain"')) return;
+    cluster.onWrite = ({ request }) => {
+      if (request?.verb !== "patch" || !JSON.stringify(request.body).includes('"whenDeleted":"Retain"')) return;
       const free = { ...claim, metadata: { name: "data-loki-0", namespace: "monitoring" } };
       setTimeout(() => cluster.put(free), 1000);
     };

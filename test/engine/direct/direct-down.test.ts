@@ -4,11 +4,12 @@ import { expect, test } from "vitest";
 import { down } from "../../../src/engine/direct/direct-down.ts";
 import { preview } from "../../../src/engine/direct/direct-preview.ts";
 import { evaluate, type Session } from "../../../src/engine/session/session.ts";
+import { serveApi } from "../../support/fake-api/server.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
 
-function onEmptyCluster(fixture: string) {
-  const kubectl = fakeProgram("kubectl", "cat >/dev/null");
+async function onEmptyCluster(fixture: string) {
+  const kubectl = await serveApi(() => undefined);
   const output: string[] = [];
   const session: Session = {
     workspace: temporaryWorkspace(),
@@ -25,7 +26,7 @@ function onEmptyCluster(fixture: string) {
 }
 
 test("down needs neither the sources of an image nor its registry", async () => {
-  const { session, output } = onEmptyCluster("lost-sources.ts");
+  const { session, output } = await onEmptyCluster("lost-sources.ts");
   await down(session);
   expect(output).toEqual(["nothing to delete: the cluster has no object of this stack"]);
 });
@@ -33,7 +34,7 @@ test("down needs neither the sources of an image nor its registry", async () => 
 test("preview and down query the cluster even if its kubeconfig step is pending, as after control-plane renew", async () => {
   const host = temporaryDirectory();
   fakeProgram("ssh", `sed 's#/var/lib/quorum#${host}#g' | bash -s`);
-  const { session, output } = onEmptyCluster("own-cluster.ts");
+  const { session, output } = await onEmptyCluster("own-cluster.ts");
   await evaluate(session, "up");
   rmSync(join(host, "steps/kubeconfig.sha256"));
 

@@ -1,12 +1,10 @@
-import { EventEmitter, once } from "node:events";
+import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { PassThrough } from "node:stream";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import type { Config } from "../../../src/config/parse.ts";
 import type { Lease } from "../../../src/engine/inventory/lease.ts";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
-import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import { templateOf } from "../../../src/engine/kubernetes/live-fields.ts";
 import { planChanges } from "../../../src/engine/planner/changes.ts";
 import type { CheckedStack } from "../../../src/engine/pulumi-cli/check-stack.ts";
@@ -15,6 +13,7 @@ import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import type { Session } from "../../../src/engine/session/session.ts";
 import { desired, object } from "../../support/engine-objects.ts";
+import { ok } from "../../support/fake-api/requests.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { shortenPauses } from "../../support/short-pauses.ts";
 import { applyGuarded } from "../../support/apply-guarded.ts";
@@ -70,13 +69,11 @@ async function release(
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void (server.close(), clock.mockRestore()));
-  const start = () => {
-    const stdout = new PassThrough().end(`Forwarding from 127.0.0.1:${(server.address() as AddressInfo).port}\n`);
-    return Object.assign(new EventEmitter(), { stdout, stderr: new PassThrough(), kill: () => true });
+  cluster.intercept = ({ verb }) => {
+    if (verb === "portforward") return { port: (server.address() as AddressInfo).port };
+    return verb === "log" ? ok("KeyError: 'price'\n") : undefined;
   };
-  const fake = cluster.kubectl;
-  const call = (args: string[]) => (args[0] === "logs" ? Promise.resolve("KeyError: 'price'\n") : fake.call(args));
-  const kubectl = Object.assign(cluster.kubectl, { start, call }) as unknown as Kubectl;
+  const { kubectl } = cluster;
 
   const waves = planWaves(after.map((workload) => desired(workload)));
   const said: string[] = [];

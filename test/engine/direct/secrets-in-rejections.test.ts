@@ -1,4 +1,3 @@
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { preview } from "../../../src/engine/direct/direct-preview.ts";
@@ -6,7 +5,8 @@ import { up } from "../../../src/engine/direct/direct-up.ts";
 import type { Session } from "../../../src/engine/session/session.ts";
 import { readStack } from "../../../src/engine/stack-file/read-stack.ts";
 import { failureOf } from "../../support/failure.ts";
-import { fakeProgram } from "../../support/fake-program.ts";
+import { type ApiAnswer, refuse } from "../../support/fake-api/requests.ts";
+import { serveApi } from "../../support/fake-api/server.ts";
 import { temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const stackFile = `config:
@@ -15,19 +15,11 @@ const stackFile = `config:
     - { apiVersion: v1, kind: ConfigMap, metadata: { name: c, namespace: default, labels: { licence: { secure: unset } } } }
 `;
 
-/** What a command prints if the API server answers the apply of the ConfigMap with this text. */
-async function printed(secret: string, output: string, command: (session: Session) => Promise<unknown>) {
+/** What a command prints if the API server answers the apply of the ConfigMap in this way. */
+async function printed(secret: string, answer: ApiAnswer, command: (session: Session) => Promise<unknown>) {
   const workspace = temporaryWorkspace({ "Pulumi.yaml": "name: quorum\n", "Pulumi.dev.yaml": stackFile });
-  const file = join(workspace.stateDir, "said");
-  writeFileSync(file, output);
-  const kubectl = fakeProgram(
-    "kubectl",
-    `input=$(cat)
-case "$*" in
-  *" create "*) echo "$input";;
-  *" apply "*) if [[ "$input" == *licence* ]]; then cat ${file} >&2; exit 1; fi;;
-  *) echo '{"items": []}';;
-esac`,
+  const kubectl = await serveApi(({ verb, body }) =>
+    verb === "apply" && JSON.stringify(body).includes("licence") ? answer : undefined,
   );
   const env = { QUORUM_SECRET_OBJECTS_0_METADATA_LABELS_LICENCE: secret };
   const lines: string[] = [];
@@ -44,7 +36,8 @@ esac`,
   return [...lines, failure].join("\n");
 }
 
-const invalid = (value: string) => `The ConfigMap "c" is invalid: metadata.labels: Invalid value: ${value}: too long`;
+const invalid = (value: string) =>
+  refuse("Invalid", `ConfigMap "c" is invalid: metadata.labels: Invalid value: ${value}: too long`);
 
 test("a preview prints no rejected secret", async () => {
   expect(await printed("zq1 value!", invalid('"zq1 value!"'), (session) => preview(session, false))).toContain(
@@ -57,11 +50,11 @@ test.each([
   ["in Go's JSON", "zq3<&>", invalid('["zq3\\u003c\\u0026\\u003e"]')],
   ["that is short", "zq", invalid('"zq"')],
   ["that is longer than a message", "zq4".repeat(300), invalid(`"${"zq4".repeat(300)}"`)],
-  ["of several lines", "zq5-first\n  zq5-second", "Error from server: no: zq5-first\n  zq5-second"],
-  ["that a webhook repeats", "zq6!", 'Error from server (Forbidden): admission webhook "w" denied the request: zq6!'],
-  ["in a warning", "zq7!", "Warning: zq7! is deprecated\nError from server: no"],
-])("up prints no secret %s", async (_title, secret, message) => {
-  const output = await printed(secret, message, up);
+  ["of several lines", "zq5-first\n  zq5-second", refuse("InternalError", "no: zq5-first\n  zq5-second")],
+  ["that a webhook repeats", "zq6!", refuse("Forbidden", 'admission webhook "w" denied the request: zq6!')],
+  ["in a warning", "zq7!", { ...refuse("InternalError", "no"), headers: { warning: '299 - "zq7! is deprecated"' } }],
+])("up prints no secret %s", async (_title, secret, answer) => {
+  const output = await printed(secret, answer, up);
   expect(output).toContain("[secret]");
   expect(output).not.toContain("zq");
 });

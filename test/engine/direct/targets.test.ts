@@ -17,8 +17,9 @@ import { readTarget } from "../../../src/engine/targets.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { desired, object } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
-import { fakeProgram } from "../../support/fake-program.ts";
-import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { ok, readFrom } from "../../support/fake-api/requests.ts";
+import { serveApi } from "../../support/fake-api/server.ts";
+import { temporaryWorkspace } from "../../support/temporary-files.ts";
 import { applyGuarded } from "../../support/apply-guarded.ts";
 
 const home = plainHome("dev");
@@ -155,13 +156,12 @@ const uploads = object("PersistentVolumeClaim", "uploads", { namespace: "apps", 
 const settings = object("ConfigMap", "settings", { namespace: "apps", metadata });
 
 /** A program with one ConfigMap, on a cluster that has another object of the stack's, or that one. */
-function session(live: KubeObject = uploads) {
-  const calls = join(temporaryDirectory(), "calls");
+async function session(live: KubeObject = uploads) {
   const inventory = inventoryObject(home, { entries: [{ ...identityOf(live), wave: 0 }], outputs: { count: 1 } });
-  const list = JSON.stringify({ kind: "List", items: [live, inventory] });
-  const kubectl = fakeProgram("kubectl", `cat >/dev/null; echo "$*" >>${calls}; echo '${list}'`);
+  const kubectl = await serveApi((request) =>
+    request.verb === "apply" && request.name === live.metadata.name ? ok(live) : readFrom([live, inventory], request),
+  );
   return {
-    calls,
     workspace: temporaryWorkspace(),
     config: {
       project: "quorum",
@@ -185,7 +185,7 @@ test("up prompts about data loss before it creates anything", async () => {
     asked.push(losses.map(({ object: { name } }) => name));
     return Promise.reject(new Error("no"));
   };
-  expect(await failureOf(() => lookAhead({ ...session(), confirm }, onTerminal))).toBe("no");
+  expect(await failureOf(async () => lookAhead({ ...(await session()), confirm }, onTerminal))).toBe("no");
   expect(asked).toEqual([["uploads"]]);
 });
 
@@ -194,12 +194,14 @@ test("on a terminal, a refusal ends an up before it prompts or creates anything"
     throw new Error("refused");
   };
   const confirm = () => Promise.reject(new Error("prompted"));
-  expect(await failureOf(() => lookAhead({ ...session(), confirm, enforcePolicy }, onTerminal))).toBe("refused");
+  expect(await failureOf(async () => lookAhead({ ...(await session()), confirm, enforcePolicy }, onTerminal))).toBe(
+    "refused",
+  );
 });
 
 test("a target that matches nothing fails an up before it creates anything", async () => {
   const targets = [readTarget("ConfigMap/none")];
-  expect(await failureOf(() => lookAhead({ ...session(), targets }, onTerminal))).toMatch(
+  expect(await failureOf(async () => lookAhead({ ...(await session()), targets }, onTerminal))).toMatch(
     /^--target is "ConfigMap\/none"/,
   );
 });
@@ -208,8 +210,8 @@ test("an up with nothing to do ends early, and reports it", async () => {
   const output: string[] = [];
   const managedFields = [{ manager: "quorum", operation: "Apply", fieldsV1: {} }];
   const live = { ...settings, metadata: { ...settings.metadata, managedFields } };
-  const there = { ...session(live), log: (line: string) => output.push(line) };
+  const there = { ...(await session(live)), log: (line: string) => output.push(line) };
   expect((await lookAhead(there, onTerminal)).settled).toMatchObject({ outputs: { count: 1 } });
   expect(output.at(-1)).toBe("nothing to change: 1 object, 0 host steps");
-  expect((await lookAhead(session(), onTerminal)).settled).toBeUndefined();
+  expect((await lookAhead(await session(), onTerminal)).settled).toBeUndefined();
 });

@@ -19,7 +19,8 @@ import {
   unionOf,
   withoutThose,
 } from "../../../src/engine/inventory/inventory.ts";
-import { KubectlError, LiveObjects } from "../../../src/engine/kubernetes/kubectl.ts";
+import { ApiError, LiveObjects } from "../../../src/engine/kubernetes/kubectl.ts";
+import { RefusedObjects } from "../../../src/engine/kubernetes/object-requests.ts";
 import { isFree, leaseName } from "../../../src/engine/inventory/lease.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { readRefusals, refusalError } from "../../../src/engine/kubernetes/rejections.ts";
@@ -216,44 +217,46 @@ describe("API server rejections", () => {
   const service = object("Service", "s", { namespace: "apps" });
   const role = object("ClusterRole", "r", { apiVersion: "rbac.authorization.k8s.io/v1" });
   const all = [web, job, service, role];
-  const read = (...lines: string[]) =>
-    readRefusals(new KubectlError(lines), all).map(({ object: { kind }, message }) => `${kind}: ${message}`);
+  const refused = (item: object, message: string) => new RefusedObjects([{ item, error: new ApiError({ message }) }]);
+  const read = (item: object, text: string) =>
+    readRefusals(refused(item, text), all).map(({ object: { kind }, message }) => `${kind}: ${message}`);
 
   test.each([
     [
-      'Error from server (Invalid): Deployment.apps "web" is invalid: spec.selector: Invalid value: {"matchLabels":{"a":"c"}}: field is immutable',
+      web,
+      'Deployment.apps "web" is invalid: spec.selector: Invalid value: {"matchLabels":{"a":"c"}}: field is immutable',
       "Deployment: spec.selector is immutable; rename the object, or delete it first (kubectl delete deployment web -n apps) and run up again",
     ],
     [
-      'The Job "pi" is invalid: spec.template: Invalid value: core.PodTemplateSpec{Spec:core.PodSpec{}}: field is immutable',
+      job,
+      'Job.batch "pi" is invalid: spec.template: Invalid value: core.PodTemplateSpec{Spec:core.PodSpec{}}: field is immutable',
       "Job: spec.template is immutable; rename the object, or delete it first (kubectl delete job pi -n apps) and run up again",
     ],
     [
-      'Error from server (Invalid): Service "s" is invalid: spec.ports[0].port: Invalid value: 99999: must be between 1 and 65535, inclusive',
+      service,
+      'Service "s" is invalid: spec.ports[0].port: Invalid value: 99999: must be between 1 and 65535, inclusive',
       "Service: spec.ports[0].port: Invalid value: 99999: must be between 1 and 65535, inclusive",
     ],
     [
-      "Error from server: failed to create typed patch object (apps/web; apps/v1, Kind=Deployment): errors:\n  .spec.bogus: field not declared in schema",
+      web,
+      "failed to create typed patch object (apps/web; apps/v1, Kind=Deployment): errors:\n  .spec.bogus: field not declared in schema",
       "Deployment: .spec.bogus: field not declared in schema",
     ],
+    [service, "failed to create typed patch object (apps/s; /v1, Kind=Service): .spec.x: y", "Service: .spec.x: y"],
     [
-      "Error from server: failed to create typed patch object (apps/s; /v1, Kind=Service): .spec.x: y",
-      "Service: .spec.x: y",
-    ],
-    [
-      "Error from server: failed to create typed patch object (/r; rbac.authorization.k8s.io/v1, Kind=ClusterRole): .x: y",
+      role,
+      "failed to create typed patch object (/r; rbac.authorization.k8s.io/v1, Kind=ClusterRole): .x: y",
       "ClusterRole: .x: y",
     ],
-  ])("are reported per object: %s", (line, expected) => expect(read(line)).toEqual([expected]));
+  ])("are reported per object: %#", (item, text, expected) => expect(read(item, text)).toEqual([expected]));
 
-  test("unrelated lines are not parsed as rejections", () => {
-    expect(
-      read('Error from server (NotFound): namespaces "apps" not found', 'The Deployment "other" is invalid: x'),
-    ).toEqual([]);
+  test("unrelated refusals are not parsed as rejections", () => {
+    expect(read(web, 'namespaces "apps" not found')).toEqual([]);
+    expect(read(object("Deployment", "other"), 'Deployment.apps "other" is invalid: x')).toEqual([]);
   });
 
   test("are combined into one message", () => {
-    const refusals = readRefusals(new KubectlError(['The Job "pi" is invalid: spec.x: Required value']), all);
+    const refusals = readRefusals(refused(job, 'Job.batch "pi" is invalid: spec.x: Required value'), all);
     expect(refusalError(refusals).message).toBe(
       "the API server rejects 1 object:\n  batch/v1 Job apps/pi: spec.x: Required value",
     );

@@ -5,6 +5,7 @@ import { inventoryObject } from "../../../src/engine/inventory/inventory.ts";
 import { findLosses, lossesOfRemoval, lossLines } from "../../../src/engine/inventory/data-loss.ts";
 import { identityOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
+import { discover } from "../../support/fake-api/requests.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { desired, object } from "../../support/engine-objects.ts";
 
@@ -46,7 +47,9 @@ const database = (name: string, replicas: number, whenScaled = "Delete") =>
 async function lost(before: KubeObject[], after: KubeObject[] = [], others: KubeObject[] = []) {
   const entries = before.map((each) => ({ ...identityOf(each), wave: 0 }));
   const inventory = inventoryObject(plainHome("dev"), { entries, outputs: {} });
-  const { kubectl } = new FakeCluster([...before, ...others, inventory]);
+  const cluster = new FakeCluster([...before, ...others, inventory]);
+  cluster.intercept = (request) => discover(request, () => others);
+  const { kubectl } = cluster;
   const waves = planWaves(after.map((each) => desired(each)));
   return lossLines(await findLosses(kubectl, await planChanges(kubectl, plainHome("dev"), waves)));
 }

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { referredFiles } from "../../../src/engine/kubernetes/last-good.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
+import { lineOf } from "../../support/fake-api/requests.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { desired, object } from "../../support/engine-objects.ts";
 import type { RollbackWriter } from "../../../src/engine/rollout/rollback-writer.ts";
@@ -224,8 +225,8 @@ describe("a rollout that an earlier run started is rolled back to the revision t
     });
     expect(restored).toEqual([template("i:one")]);
     // A StatefulSet would wait for its stuck pod forever.
-    const deleted = cluster.writes.map(({ args }) => args?.slice(0, 6).join(" "));
-    expect(deleted).toEqual(kind === "StatefulSet" ? ["delete pods -n apps -l controller-revision-hash=web-2"] : []);
+    const deleted = cluster.writes.map(({ request }) => request && lineOf(request));
+    expect(deleted).toEqual(kind === "StatefulSet" ? ["delete pods apps/web-2-x"] : []);
   });
 });
 

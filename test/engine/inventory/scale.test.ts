@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
 import { planChanges } from "../../../src/engine/planner/changes.ts";
 import { inventoryIdentity, inventoryObject } from "../../../src/engine/inventory/inventory.ts";
-import { KubectlError } from "../../../src/engine/kubernetes/kubectl.ts";
+import { ApiError } from "../../../src/engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { claimsReplicas, leavesReplicas, releaseReplicas } from "../../../src/engine/inventory/scale.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
@@ -116,7 +116,7 @@ describe("handing it over", () => {
     const cluster = new FakeCluster([live]);
     cluster.onWrite = () => {
       cluster.put(web({ replicas: 4 }, [{ ...theirs, ...replicasField }]));
-      throw new KubectlError(["Apply failed with 1 conflict"]);
+      throw new ApiError({ reason: "Conflict", message: "Apply failed with 1 conflict" });
     };
     await releaseReplicas(cluster.kubectl, [change]);
     expect(cluster.writes).toHaveLength(1);

@@ -1,37 +1,31 @@
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { expect, test } from "vitest";
 import { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import { identityOf } from "../../../src/engine/runtime/objects.ts";
 import { CachingKubectl } from "../../../src/engine/kubernetes/caching-kubectl.ts";
 import { object } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
-import { fakeProgram } from "../../support/fake-program.ts";
-import { temporaryDirectory } from "../../support/temporary-files.ts";
+import { readFrom } from "../../support/fake-api/requests.ts";
+import { serveApi } from "../../support/fake-api/server.ts";
 
 const inventory = (resourceVersion: string) =>
   object("ConfigMap", "inventory", { namespace: "quorum-system", metadata: { resourceVersion } });
 const web = object("ConfigMap", "web", { namespace: "apps" });
 const other = object("ConfigMap", "other", { namespace: "apps" });
 
-/** A fake kubectl that has the inventory and `web`, and echoes dry runs. */
-function open() {
-  const directory = temporaryDirectory();
-  const [calls, live] = [join(directory, "calls"), join(directory, "live")];
-  const has = (version: string) =>
-    writeFileSync(live, JSON.stringify({ kind: "List", items: [inventory(version), web] }));
-  has("1");
-  const path = fakeProgram(
-    "kubectl",
-    `echo "$*" >>${calls}; case "$*" in *apply*) cat;; *) cat >/dev/null; cat ${live};; esac`,
-  );
-  const settings = { path, access: { context: "kind" }, cacheDir: directory };
-  const asked = () => readFileSync(calls, "utf8").trim().split("\n").length;
-  return { recent: new CachingKubectl(settings), kubectl: new Kubectl(settings), has, asked };
+/** A cluster that has the inventory and `web`, and echoes dry runs. */
+async function open() {
+  let [version, requests] = ["1", 0];
+  const path = await serveApi((request) => {
+    requests++;
+    return readFrom([inventory(version), web], request);
+  });
+  const settings = { path, access: { context: "kind" } };
+  const has = (next: string) => void (version = next);
+  return { recent: new CachingKubectl(settings), kubectl: new Kubectl(settings), has, asked: () => requests };
 }
 
 test("a second plan queries only what the first did not", async () => {
-  const { recent, asked } = open();
+  const { recent, asked } = await open();
   expect(await recent.get([inventory("1"), web].map(identityOf))).toHaveLength(2);
   const first = await recent.apply([web], { dryRun: true });
   const before = asked();
@@ -44,7 +38,7 @@ test("a second plan queries only what the first did not", async () => {
 });
 
 test("cached reads are valid until someone else deploys the stack", async () => {
-  const { recent, kubectl, has } = open();
+  const { recent, kubectl, has } = await open();
   await recent.get([identityOf(inventory("1"))]);
   expect(await recent.isFresh(kubectl, identityOf(inventory("1")))).toBe(true);
   has("2");
@@ -52,8 +46,8 @@ test("cached reads are valid until someone else deploys the stack", async () => 
 });
 
 test("a request for an object that is being read waits for that read", async () => {
-  const { recent, asked } = open();
+  const { recent, asked } = await open();
   recent.begin([inventory("1"), web].map(identityOf));
   expect(await recent.get([identityOf(web)])).toEqual([web]);
-  expect(asked()).toBe(1);
+  expect(asked(), "one request for each object").toBe(2);
 });

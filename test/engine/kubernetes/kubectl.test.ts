@@ -1,119 +1,135 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { findCluster } from "../../../src/engine/session/find-cluster.ts";
-import {
-  isForbidden,
-  type KubectlTarget,
-  Kubectl,
-  KubectlError,
-  LiveObjects,
-} from "../../../src/engine/kubernetes/kubectl.ts";
+import { isForbidden, Kubectl, ApiError, LiveObjects } from "../../../src/engine/kubernetes/kubectl.ts";
 import { takeLock } from "../../../src/system/lock.ts";
 import { unknown } from "../../../src/engine/runtime/registration.ts";
 import { kubernetes, object, registration } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { type ApiHandler, forbidden, lineOf, ok, readFrom, refuse, statusOf } from "../../support/fake-api/requests.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
-import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
+import { temporaryWorkspace } from "../../support/temporary-files.ts";
+import { Transport } from "../../../src/system/kube-api/transport.ts";
+import { listenApi } from "../../support/fake-api/server.ts";
 import { readAll, readPath } from "../../../src/program/cluster/cluster-reads.ts";
 import { getPermitted } from "../../../src/engine/kubernetes/read-objects.ts";
 
-/** A fake kubectl that records its calls and input, and then runs a script. */
-function kubectl(script: string, access: KubectlTarget = { context: "ctx" }) {
-  const directory = temporaryDirectory();
-  const path = fakeProgram(
-    "kubectl",
-    `echo "$@" >>"${directory}/calls"; cat >>"${directory}/input"; echo >>"${directory}/input"\n${script}`,
-  );
-  const read = (name: string) => readFileSync(join(directory, name), "utf8").trim().split("\n");
-  return {
-    kubectl: new Kubectl({ path, access, cacheDir: "/cache" }),
-    calls: () => read("calls"),
-    inputs: () => read("input"),
-    directory,
-  };
+/** A client of a cluster without operators, and its requests. */
+function cluster(handler: ApiHandler = () => undefined) {
+  const requests: string[] = [];
+  const client = fakeClient((request) => {
+    requests.push(lineOf(request));
+    return handler(request);
+  }, []);
+  return { client, requests };
 }
 const config = { apiVersion: "v1", kind: "ConfigMap", namespace: "apps", name: "c" };
 const thing = { apiVersion: "example.com/v1", kind: "Thing", name: "t" };
 
-describe("kubectl", () => {
-  test("gets all objects in one call, with an explicit cluster and its own cache", async () => {
-    const {
-      kubectl: client,
-      calls,
-      inputs,
-    } = kubectl(`echo '{"kind":"List","items":[{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"c"}}]}'`);
-    expect((await client.get([config, thing])).map(({ kind }) => kind)).toEqual(["ConfigMap"]);
-    expect(calls()).toEqual([
-      "--context ctx --cache-dir /cache get -f - --ignore-not-found --show-managed-fields -o json --request-timeout=30s",
-    ]);
-    expect(JSON.parse(inputs()[0] ?? "")).toMatchObject({
-      kind: "List",
-      items: [
-        { kind: "ConfigMap", metadata: { name: "c", namespace: "apps" } },
-        { kind: "Thing", metadata: { name: "t" } },
-      ],
+const stored = (name: string) => object("ConfigMap", name, { namespace: "apps" });
+
+describe("the client", () => {
+  test("gets the objects that exist, with their field managers, and skips kinds that the cluster does not have", async () => {
+    const managed = object("ConfigMap", "c", {
+      namespace: "apps",
+      metadata: { managedFields: [{ manager: "quorum" }] },
     });
+    const { client, requests } = cluster((request) => readFrom([managed], request));
+    expect(await client.get([config, { ...config, name: "gone" }, thing])).toEqual([managed]);
+    expect(requests.sort()).toEqual(["get configmaps apps/c", "get configmaps apps/gone", "read /apis/example.com/v1"]);
   });
 
-  test("expands ~ in a kubeconfig path", async () => {
-    const { kubectl: client, calls } = kubectl(`echo '{"kind":"List","items":[]}'`, { kubeconfig: "~/.kube/config" });
-    await client.get([thing]);
-    expect(calls()[0]).toContain(`--kubeconfig ${homedir()}/.kube/config `);
-  });
-
-  test.each<[string, string, string[]]>([
-    ["are fetched with one list call", "cat", ["get ConfigMap.v1. --namespace apps", "get -f -"]],
-    ["are fetched by name without permission to list", "false", ["get ConfigMap.v1. --namespace apps", "get -f -"]],
-  ])("many objects of a kind %s", async (_, listing, expected) => {
-    const found = (name: string) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace: "apps" } });
-    const items = JSON.stringify({ kind: "List", items: [found("c1"), found("c2"), found("somebody-else's")] });
-    const file = join(temporaryDirectory(), "list.json");
-    writeFileSync(file, items);
-    const script = `case "$*" in *"-f -"*) echo '${JSON.stringify(found("c1"))}';; *) ${listing} ${file};; esac`;
-    const { kubectl: client, calls, inputs } = kubectl(script);
-    const many = Array.from({ length: 50 }, (_unused, index) => ({ ...config, name: `c${index}` }));
-    const names = (await client.get([...many, thing])).map(({ metadata }) => metadata.name);
-    expect(names).toEqual(listing === "cat" ? ["c1", "c2", "c1"] : ["c1"]);
-    expect(calls().map((call) => /get .*?(?= --ignore)/.exec(call)?.[0])).toEqual(expected);
-    expect((JSON.parse(inputs().at(-1) ?? "") as { items: object[] }).items).toHaveLength(listing === "cat" ? 1 : 51);
-  });
-
-  test("retries without the kinds that the cluster does not have", async () => {
-    const script = `if grep -q Thing <<<"$(tail -n 1 "$FOLDER/input")"; then echo 'unable to recognize: no matches for kind "Thing" in version "example.com/v1"' >&2; exit 1; fi
-echo '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"c"}}'`;
-    const { kubectl: client, calls, directory } = kubectl(script);
-    process.env["FOLDER"] = directory;
-    expect(await client.get([config, thing])).toHaveLength(1);
-    expect(calls().map((call) => /get \S+ \S+/.exec(call)?.[0])).toEqual([
-      "get -f -",
-      "get --raw /version",
-      "get -f -",
-    ]);
+  test("finds a kind that was defined after its first request", async () => {
+    const kinds = [{ apiVersion: thing.apiVersion, kind: "Other" }];
+    const client = fakeClient((request) => readFrom([object("Thing", "t", { namespace: "default" })], request), kinds);
     expect(await client.get([thing])).toEqual([]);
+    kinds.push(thing);
+    expect(await client.get([thing])).toHaveLength(1);
   });
 
-  test("parses one object, no object, a List, or concatenated objects", async () => {
-    const one = `{\n    "apiVersion": "v1",\n    "kind": "ConfigMap",\n    "data": {}\n}`;
-    const { kubectl: client } = kubectl(`printf '%s\\n%s\\n' '${one}' '${one}'`);
-    expect(await client.replace([object("ConfigMap", "c")], { dryRun: true })).toHaveLength(2);
-    expect(await kubectl("true").kubectl.get([config])).toEqual([]);
+  test("gives kubectl an explicit cluster and its own cache, and expands ~ in a kubeconfig path", () => {
+    const access = { kubeconfig: "~/.kube/config", context: "ctx" };
+    expect(new Transport({ path: "kubectl", access, cacheDir: "/cache" }).flags(true).join(" ")).toBe(
+      `--kubeconfig ${homedir()}/.kube/config --context ctx --cache-dir /cache`,
+    );
+  });
+
+  test.each([
+    ["are fetched with one list", true, 1],
+    ["are fetched by name without permission to list", false, 51],
+  ])("many objects of a kind %s", async (_, mayList, count) => {
+    const { client, requests } = cluster((request) =>
+      request.verb === "list" && !mayList ? forbidden(request) : readFrom(["c1", "c2", "other"].map(stored), request),
+    );
+    const many = Array.from({ length: 50 }, (_unused, index) => ({ ...config, name: `c${index}` }));
+    expect((await client.get(many)).map(({ metadata }) => metadata.name)).toEqual(["c1", "c2"]);
+    expect(requests).toHaveLength(count);
+  });
+
+  test("never takes an empty name for all objects", async () => {
+    const { client, requests } = cluster();
+    await expect(client.delete("pods", { namespace: "apps", name: "" })).rejects.toThrow("not the name of an object");
+    expect(requests).toEqual([]);
   });
 
   test("shows the API server's warnings, each once", async () => {
     const warned: string[] = [];
-    const { kubectl: client } = kubectl(
-      "echo 'Warning: old API' >&2; echo 'Warning: old API' >&2; echo 'W0101 noise' >&2",
-    );
-    await client.apply([object("ConfigMap", "c")], { dryRun: false, onWarning: (line) => warned.push(line) });
-    expect(warned).toEqual(["Warning: old API"]);
+    const headers = { warning: '299 - "old \\"API\\", really", 299 - "second"' };
+    const { client } = cluster(({ body }) => ({ body, headers }));
+    await client.apply(["a", "b"].map(stored), { dryRun: false, onWarning: (line) => warned.push(line) });
+    expect(warned).toEqual(['Warning: old "API", really', "Warning: second"]);
+  });
+
+  test("writes neighbors of one kind side by side, the next kind after them, and all despite a refusal", async () => {
+    const steps: string[] = [];
+    const { client } = cluster(async (request) => {
+      steps.push(`start ${request.name}`);
+      await new Promise((resolve) => setTimeout(resolve));
+      steps.push(`end ${request.name}`);
+      return request.name === "a" ? refuse("Conflict") : undefined;
+    });
+    const objects = [stored("a"), stored("b"), object("Pod", "c")];
+    await expect(client.apply(objects, { dryRun: false })).rejects.toMatchObject({
+      reason: "Conflict",
+      failures: [{ item: objects[0] }],
+    });
+    expect(steps).toEqual(["start a", "start b", "end a", "end b", "start c", "end c"]);
+  });
+
+  test("takes over the fields of a client-side kubectl apply, and applies again to remove those that it lacks", async () => {
+    const entry = (manager: string, operation: string, fieldsV1: object) => ({
+      manager,
+      operation,
+      apiVersion: "v1",
+      fieldsV1,
+    });
+    const annotation = {
+      "f:metadata": { "f:annotations": { "f:kubectl.kubernetes.io/last-applied-configuration": {} } },
+    };
+    const edit = entry("kubectl-edit", "Update", { "f:data": { "f:edited": {} } });
+    const managedFields = [
+      entry("quorum", "Apply", { "f:data": { "f:new": {} } }),
+      entry("kubectl-client-side-apply", "Update", { ...annotation, "f:data": { "f:old": {} } }),
+      edit,
+    ];
+    const patches: unknown[] = [];
+    const { client, requests } = cluster(({ verb, body }) => {
+      if (verb === "patch") patches.push(body);
+      return ok({ metadata: { managedFields, resourceVersion: "7" } });
+    });
+    await client.apply([stored("c")], { dryRun: false });
+    expect(requests.map((line) => line.split(" ")[0])).toEqual(["apply", "patch", "apply"]);
+    const own = entry("quorum", "Apply", { ...annotation, "f:data": { "f:new": {}, "f:old": {} } });
+    expect(patches).toMatchObject([[{ value: [own, edit] }, { value: "7" }]]);
   });
 
   test.each<[string, RegExp]>([
     [
       'E1122 memcache.go:1] noise\nerror: Get "https://10.0.0.1:6443/api": dial tcp 10.0.0.1:6443: connect: connection refused',
-      /^the cluster of context "ctx" is unreachable at 10\.0\.0\.1:6443 \(connection refused\); start it/,
+      /^the cluster of context "test" is unreachable at 10\.0\.0\.1:6443 \(connection refused\); start it/,
     ],
     ["Unable to connect to the server: dial tcp: lookup api.example: no such host", /is unreachable \(no such host\)/],
     [
@@ -121,66 +137,58 @@ echo '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"c"}}'`;
       /is unreachable \(net\/http: TLS handshake timeout\)/,
     ],
     // It prompts for a user name and hits the end of its input.
-    ["error: EOF", /^the cluster of context "ctx" does not accept the credentials/],
+    ["error: EOF", /^the cluster of context "test" does not accept the credentials/],
     [
       "error: You must be logged in to the server (Unauthorized)",
-      /^the cluster of context "ctx" does not accept the credentials/,
+      /^the cluster of context "test" does not accept the credentials/,
     ],
     [
       "Error in configuration: context was not found for specified context: ctx",
       /^context "ctx" is not in the kubeconfig; list its contexts with kubectl config get-contexts/,
     ],
     ['error: context "ctx" does not exist', /^context "ctx" is not in the kubeconfig/],
-  ])("%j is one message", async (output, message) => {
-    const directory = temporaryDirectory();
-    writeFileSync(join(directory, "said"), output);
-    const { kubectl: client } = kubectl(`cat ${directory}/said >&2; exit 1`);
-    const failure = await failureOf(() => client.get([config]));
+  ])("%j of the program kubectl is one message", async (output, message) => {
+    const path = fakeProgram("kubectl", `cat >&2 <<'EOF'\n${output}\nEOF\nexit 1`);
+    const failure = await failureOf(() => new Kubectl({ path, access: { context: "test" } }).get([config]));
     expect(failure).toMatch(message);
     expect(failure).not.toContain("\n");
   });
 
-  test("other errors keep their lines, and indented lines join the previous line", async () => {
-    const { kubectl: client } = kubectl(`printf 'Error from server: a\\n  b\\nError: c\\n' >&2; exit 1`);
-    const error = await client.call(["x"]).catch((thrown: unknown) => thrown);
-    expect(error).toBeInstanceOf(KubectlError);
-    expect((error as KubectlError).lines).toEqual(["Error from server: a b", "Error: c"]);
+  test("indented lines of a refusal join the previous line", async () => {
+    const { client } = cluster(() => refuse("", "a\n  b"));
+    expect(await failureOf(() => client.get([config]))).toBe("Error from server: a b");
   });
 
-  test("an unreachable webhook is not reported as an unreachable cluster", async () => {
-    const output = `Error from server (InternalError): Internal error occurred: failed calling webhook "v.example.com": failed to call webhook: Post "https://v.svc:443/?timeout=10s": %s`;
-    for (const reason of ["dial tcp 10.96.12.7:443: connect: connection refused", "context deadline exceeded"]) {
-      const { kubectl: client } = kubectl(`printf '${output}\n' '${reason}' >&2; exit 1`);
-      const error = await client
-        .apply([object("ConfigMap", "c")], { dryRun: false })
-        .catch((thrown: unknown) => thrown);
-      expect(error).toBeInstanceOf(KubectlError);
-      expect((error as KubectlError).lines).toEqual([output.replace("%s", reason)]);
-    }
-    const both = kubectl(
-      `printf '${output}\nerror: dial tcp 10.0.0.1:6443: connect: connection refused\n' x >&2; exit 1`,
-    );
-    expect(await failureOf(() => both.kubectl.get([config]))).toMatch(/is unreachable at 10\.0\.0\.1:6443/);
-  });
+  test.each(["dial tcp 10.96.12.7:443: connect: connection refused", "context deadline exceeded"])(
+    "a webhook with %s is not reported as an unreachable cluster",
+    async (reason) => {
+      const message = `Internal error occurred: failed calling webhook "v.example.com": failed to call webhook: Post "https://v.svc:443/?timeout=10s": ${reason}`;
+      const { client } = cluster(() => refuse("InternalError", message));
+      const error = await client.apply([stored("c")], { dryRun: false }).catch((thrown: unknown) => thrown);
+      expect(error).toBeInstanceOf(ApiError);
+      expect((error as ApiError).message).toBe(`Error from server (InternalError): ${message}`);
+    },
+  );
 
   test("a missing permission for the inventory has the fix", async () => {
-    const output = `Error from server (Forbidden): configmaps "i" is forbidden: User "ci" cannot get resource "configmaps" in API group "" in the namespace "quorum-system"`;
-    expect(await failureOf(() => kubectl(`echo '${output}' >&2; exit 1`).kubectl.get([config]))).toMatch(
+    const { client } = cluster((request) => forbidden(request));
+    expect(await failureOf(() => client.get([{ ...config, namespace: "quorum-system" }]))).toMatch(
       /User "ci" cannot get .*\nquorum keeps the inventory .*; ask the cluster's administrator/,
     );
   });
 
   test("of many forbidden objects, three are named", async () => {
-    const script = `printf 'Error from server (Forbidden): services "%s" is forbidden: User "ci" cannot get it\\n' a b c d e >&2; exit 1`;
-    expect(await failureOf(() => kubectl(script).kubectl.get([config]))).toMatch(/^(.*forbidden.*\n){3}and 2 more$/);
+    const { client } = cluster(({ name }) =>
+      refuse("Forbidden", `configmaps "${name}" is forbidden: User "ci" cannot get it`),
+    );
+    const five = ["a", "b", "c", "d", "e"].map((name) => ({ ...config, name }));
+    expect(await failureOf(() => client.get(five))).toMatch(/^(.*forbidden.*\n){3}and 2 more$/);
   });
 
-  test("lists by label, without the kinds that the cluster does not have", async () => {
-    const script = `case "$*" in *Thing*) echo "error: the server doesn't have a resource type \\"Thing\\"" >&2; exit 1;; esac; echo '{"kind":"List","items":[]}'`;
-    const { kubectl: client, calls } = kubectl(script);
-    expect(await client.listByLabel([{ apiVersion: "v1", kind: "ConfigMap" }, thing], "a=b")).toEqual([]);
-    expect(calls()[0]).toContain("get ConfigMap.v1.,Thing.v1.example.com -A -l a=b");
-    expect(calls()[2]).toContain("get ConfigMap.v1. -A -l a=b");
+  test("lists by label in all namespaces, without the kinds that the cluster does not have", async () => {
+    const labelled = object("ConfigMap", "c", { namespace: "apps", metadata: { labels: { a: "b" } } });
+    const { client } = cluster((request) => readFrom([labelled, stored("other")], request));
+    expect(await client.listByLabel([{ apiVersion: "v1", kind: "ConfigMap" }, thing], "a=b")).toEqual([labelled]);
   });
 });
 
@@ -279,39 +287,44 @@ test.each([
   [`services "web" is forbidden: exceeded quota: apps, requested: services.loadbalancers=1`, false],
   [`The StatefulSet "db" is invalid: spec: Forbidden: updates to statefulset spec are forbidden`, false],
 ])("%s is a missing permission: %s", (line, expected) => {
-  expect(isForbidden(new KubectlError([line]))).toBe(expected);
+  expect(isForbidden(new ApiError(statusOf(line.includes("is invalid") ? "Invalid" : "Forbidden", line)))).toBe(
+    expected,
+  );
 });
 
 describe("a read that has failed is not an absent object", () => {
   const reads = (client: Kubectl) => [
     () => readPath(client, "/apis/example.com/v1"),
     () => readAll(client, "pods"),
-    () => getPermitted(client, ["pods"]),
+    () => getPermitted(client, "pods"),
     () => client.get([config]),
   ];
 
-  test.each([
-    "ModuleNotFoundError: awscli",
-    "An error occurred (ResourceNotFoundException)",
-    "403 Forbidden",
-    "Error from server (NotFound): secrets token not found",
-    "dial tcp 127.0.0.1:8000: connection refused",
-  ])("if a login plugin prints %s", async (line) => {
+  test("if a login plugin fails, whatever it prints", async () => {
+    const line = "Error from server (NotFound): secrets token not found";
     const ending = "Unable to connect to the server: getting credentials: exec: executable login failed";
-    for (const index of [0, 1, 2, 3]) {
-      const { kubectl: client } = kubectl(`echo '${line}' >&2; echo '${ending}' >&2; exit 1`);
-      await expect(reads(client)[index]?.()).rejects.toThrow(`(kubectl get ns must work):\n${line}`);
-    }
+    const path = fakeProgram("kubectl", `echo '${line}' >&2; echo '${ending}' >&2; exit 1`);
+    for (const read of reads(new Kubectl({ path, access: { context: "test" } })))
+      await expect(read()).rejects.toThrow(`(kubectl get ns must work):\n${line}`);
   });
 
   test("if the API server fails it", async () => {
-    const { kubectl: client } = kubectl("echo 'Error from server (InternalError): KMS: KeyNotFound' >&2; exit 1");
+    const { client } = cluster(() => refuse("InternalError", "KMS: KeyNotFound"));
     for (const read of reads(client)) await expect(read()).rejects.toThrow("KeyNotFound");
   });
 
-  test("if a gateway answers 404, which kubectl ignores once it has cached the kinds", async () => {
-    const { kubectl: client } = kubectl(`case "$*" in *--ignore-not-found*) exit 0;; esac
-echo 'Error from server (NotFound): the server could not find the requested resource' >&2; exit 1`);
+  test("if a gateway answers 404, even after the API server has answered before", async () => {
+    const gateway = { hasRoute: true };
+    const server = await listenApi(() =>
+      gateway.hasRoute ? undefined : { code: 404, body: "no route", isOfGateway: true },
+    );
+    const contexts = [{ name: "c", context: { cluster: "c" } }];
+    const { root } = temporaryWorkspace({
+      config: JSON.stringify({ clusters: [{ name: "c", cluster: { server } }], contexts }),
+    });
+    const client = new Kubectl({ path: "kubectl", access: { kubeconfig: join(root, "config"), context: "c" } });
+    expect(await client.get([config])).toEqual([]);
+    gateway.hasRoute = false;
     for (const read of reads(client)) await expect(read()).rejects.toThrow("no API server is behind that address");
   });
 });

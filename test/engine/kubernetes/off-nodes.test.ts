@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
-import { type Kubectl, KubectlError } from "../../../src/engine/kubernetes/kubectl.ts";
 import { OffNodes } from "../../../src/engine/kubernetes/off-nodes.ts";
 import { tryChanges } from "../../../src/engine/planner/dry-run.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { items, refuse } from "../../support/fake-api/requests.ts";
 
 const metadata = { name: "web", namespace: "apps", labels: { app: "web" } };
 const readiness = (status: string) => ({ conditions: [{ type: "Ready", status }] });
@@ -52,23 +53,17 @@ test.each([
   const spec = { replicas: 2, selector: { matchLabels: metadata.labels } };
   const workload: KubeObject = { apiVersion: "apps/v1", kind, metadata, spec, status };
   const lists: Record<string, object[]> = { nodes, pods, persistentvolumes: [volume] };
-  const call = ([, what = ""]: readonly string[]) => Promise.resolve(JSON.stringify({ items: lists[what] }));
-  const stranded = await new OffNodes(["a", "b"], () => undefined).stranded({ call }, [workload]);
+  const kubectl = fakeClient(({ resource }) => items(lists[resource] ?? []));
+  const stranded = await new OffNodes(["a", "b"], () => undefined).stranded(kubectl, [workload]);
   expect(stranded).toEqual(isStranded ? [workload] : []);
 });
 
 test("a webhook that is down blocks only the changes of its own objects", async () => {
   const live = { apiVersion: "cert-manager.io/v1", kind: "Issuer", metadata, spec: { email: "a" } };
-  const apply: Kubectl["apply"] = (objects) =>
-    objects.length === 0
-      ? Promise.resolve([])
-      : Promise.reject(
-          new KubectlError([
-            'Error from server (InternalError): Internal error occurred: failed calling webhook "webhook.cert-manager.io"',
-          ]),
-        );
-  const tryIssuer = (object: KubeObject) =>
-    tryChanges({ apply } as Kubectl, [{ live, object, dryRun: object }], new Set());
+  const kubectl = fakeClient(() =>
+    refuse("InternalError", 'Internal error occurred: failed calling webhook "webhook.cert-manager.io"'),
+  );
+  const tryIssuer = (object: KubeObject) => tryChanges(kubectl, [{ live, object, dryRun: object }], new Set());
   expect((await tryIssuer(live)).refusals).toEqual([]);
   await expect(tryIssuer({ ...live, spec: { email: "b" } })).rejects.toThrow("failed calling webhook");
 });

@@ -8,7 +8,7 @@ import type { Config } from "../../../src/config/parse.ts";
 import { kubeconfigFile, ownKubeconfig } from "../../../src/engine/kubernetes/cluster-access.ts";
 import { adminKubeconfig, internalEndpoint, printKubeconfig } from "../../../src/plan/control-plane/layout/index.ts";
 import { writePrivate } from "../../../src/system/files.ts";
-import { KubectlClient } from "../../../src/system/kubectl.ts";
+import { Transport } from "../../../src/system/kube-api/transport.ts";
 import { temporaryWorkspace } from "../../support/temporary-files.ts";
 
 /** The kubeconfig of a clone that has fetched it from the host 127.0.0.2, once the stack file has these hosts. */
@@ -33,8 +33,10 @@ test("a clone uses a host that was added later, if the first one does not answer
   onTestFinished(() => void server.close());
   const { port } = server.address() as AddressInfo;
   const kubeconfig = kubeconfigWith(["127.0.0.2", "127.0.0.1"], port);
-  expect(await new KubectlClient({ path: "echo", access: { kubeconfig } }).call(["get", "nodes"])).toContain(
-    `--server https://127.0.0.1:${port} --tls-server-name api.quorum.internal get`,
+  const transport = new Transport({ path: "kubectl", access: { kubeconfig } });
+  await transport.link();
+  expect(transport.flags(true).join(" ")).toContain(
+    `--server https://127.0.0.1:${port} --tls-server-name api.quorum.internal`,
   );
 });
 

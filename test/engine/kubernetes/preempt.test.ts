@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { preemptForJobs } from "../../../src/engine/kubernetes/preempt.ts";
 import { priorityClassName } from "../../../src/plan/catalog/index.ts";
 import { object } from "../../support/engine-objects.ts";
+import { lineOf } from "../../support/fake-api/requests.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 
 test("a pod of staging that yields to a job is deleted and named", async () => {
@@ -21,5 +22,8 @@ test("a pod of staging that yields to a job is deleted and named", async () => {
   expect(await preemptForJobs(cluster.kubectl, [job])).toEqual([
     "pod staging/web-1 is preempted, as migrate-1 needs its room",
   ]);
-  expect(cluster.writes.at(-1)?.args?.join(" ")).toContain("delete pod web-1 -n staging");
+  expect(cluster.writes.map(({ request }) => request && lineOf(request))).toEqual([
+    "patch pods apps/migrate-1",
+    "delete pods staging/web-1",
+  ]);
 });

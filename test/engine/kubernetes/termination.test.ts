@@ -4,6 +4,7 @@ import { SlowTerminations, withShortGracePeriod } from "../../../src/engine/kube
 import type { DesiredObject } from "../../../src/engine/runtime/objects.ts";
 import { LiveImages } from "../../../src/engine/direct/live-images.ts";
 import type { Evaluation, Session } from "../../../src/engine/session/session.ts";
+import { ok } from "../../support/fake-api/requests.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { object } from "../../support/engine-objects.ts";
 
@@ -38,6 +39,7 @@ test("during development, a container that exits after its rollout is reported",
   const spec = { selector: { matchLabels: { app: "worker" } } };
   const worker = object("Deployment", "worker", { apiVersion: "apps/v1", namespace: "apps", spec });
   const cluster = new FakeCluster([worker]);
+  cluster.intercept = ({ verb }) => (verb === "log" ? ok("no queue\n") : undefined);
   const evaluation = { resources: [], images: [], objects: [{ object: worker }] } as unknown as Evaluation;
   const live = new LiveImages({} as Session, evaluation, cluster.kubectl);
   expect(await live.findCrashes()).toEqual([]);

@@ -1,11 +1,11 @@
-import { join } from "node:path";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
+import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import { identityOf } from "../../../src/engine/runtime/objects.ts";
 import { object } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
-import { fakeProgram } from "../../support/fake-program.ts";
-import { temporaryDirectory } from "../../support/temporary-files.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { type ApiAnswer, refuse } from "../../support/fake-api/requests.ts";
+import { Fault } from "../../../src/system/kube-api/faults.ts";
 import { shortenPauses } from "../../support/short-pauses.ts";
 import { directWriter } from "../../../src/engine/direct/direct-writer.ts";
 import { RolloutGuard } from "../../../src/engine/rollout/rollout-guard.ts";
@@ -15,14 +15,17 @@ beforeEach(shortenPauses);
 const settings = object("ConfigMap", "settings", { namespace: "apps" });
 
 describe("an API server that is down", () => {
-  /** The calls with these numbers fail, and each call takes 20 s. */
-  function failing(calls: string, output = "dial tcp 10.0.0.1:6443: connect: connection refused") {
-    const counter = join(temporaryDirectory(), "calls");
-    const script = `echo >>${counter}; case $(($(wc -l <${counter}))) in ${calls}) echo '${output}' >&2; exit 1;; esac; echo '{"items": []}'`;
-    let now = 0;
-    const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 20_000));
+  /** The requests with these numbers fail, and each takes 20 s. */
+  function failing(numbers: string, answer?: ApiAnswer) {
+    let [now, count] = [0, 0];
+    const clock = vi.spyOn(performance, "now").mockImplementation(() => now);
     onTestFinished(() => clock.mockRestore());
-    return new Kubectl({ path: fakeProgram("kubectl", script), access: { context: "c" } });
+    return fakeClient(() => {
+      now += 20_000;
+      if (!new RegExp(`^(${numbers})$`).test(String(++count))) return undefined;
+      if (answer === undefined) throw new Fault("unreachable", "connection refused", { address: "10.0.0.1:6443" });
+      return answer;
+    });
   }
   const read = (kubectl: Kubectl) => kubectl.get([identityOf(settings)]);
 
@@ -37,7 +40,7 @@ describe("an API server that is down", () => {
   });
 
   test("for over a minute ends the wait, which says that nothing was rolled back", async () => {
-    const kubectl = failing("[2-9]");
+    const kubectl = failing("[2-9]|\\d\\d");
     await read(kubectl);
     const metadata = { annotations: { "quorum.dev/rollback": "true" } };
     const web = object("Deployment", "web", { apiVersion: "apps/v1", namespace: "apps", metadata });
@@ -52,8 +55,10 @@ describe("an API server that is down", () => {
   });
 
   test("is not assumed because of a rejected value", async () => {
-    const output = 'The ConfigMap "c" is invalid: metadata.labels: Invalid value: "unexpected EOF"';
-    expect(await failureOf(() => read(failing("1", output)))).toBe(output);
+    const output = 'ConfigMap "c" is invalid: metadata.labels: Invalid value: "unexpected EOF"';
+    expect(await failureOf(() => read(failing("1", refuse("Invalid", output))))).toBe(
+      `Error from server (Invalid): ${output}`,
+    );
   });
 });
 
@@ -61,12 +66,16 @@ describe("an API server that has not read its roles yet", () => {
   const forbids = (user: string) =>
     `Error from server (Forbidden): configmaps "settings" is forbidden: User "${user}" cannot get resource "configmaps"`;
 
-  /** Reads an object; the first calls fail with these errors. */
+  /** Reads an object; the first requests fail with these errors. */
   function readAfter(errors: string[]) {
-    const counter = join(temporaryDirectory(), "calls");
-    const cases = errors.map((error, index) => `${index + 1}) echo '${error}' >&2; exit 1;;`).join(" ");
-    const path = fakeProgram("kubectl", `echo >>${counter}; case $(($(wc -l <${counter}))) in ${cases} esac`);
-    return new Kubectl({ path, access: { context: "c" } }).get([identityOf(settings)]);
+    const left = [...errors];
+    return fakeClient(() => {
+      const error = left.shift();
+      if (error === "unexpected EOF") throw new Fault("transient", error);
+      return error === undefined
+        ? undefined
+        : refuse("Forbidden", error.replace("Error from server (Forbidden): ", ""));
+    }).get([identityOf(settings)]);
   }
 
   test("is awaited if it refuses kubeadm's administrator", async () => {

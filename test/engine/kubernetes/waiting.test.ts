@@ -1,9 +1,10 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { type Kubectl, KubectlError } from "../../../src/engine/kubernetes/kubectl.ts";
 import { Lease } from "../../../src/engine/inventory/lease.ts";
 import type { KubeObject, ObjectIdentity } from "../../../src/engine/runtime/objects.ts";
 import { type WaitSettings, waitUntilReady } from "../../../src/engine/rollout/wait.ts";
 import { object } from "../../support/engine-objects.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { type ApiAnswer, forbidden, items, ok, refuse } from "../../support/fake-api/requests.ts";
 
 beforeEach(() =>
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "performance", "Date"] }),
@@ -23,7 +24,12 @@ describe("waiting for objects", () => {
 
   /** A cluster whose state is a function of the seconds that have passed. */
   function wait(
-    state: (seconds: number) => { objects: KubeObject[]; pods?: KubeObject[]; events?: object[] | Error; log?: string },
+    state: (seconds: number) => {
+      objects: KubeObject[];
+      pods?: KubeObject[];
+      events?: object[] | ApiAnswer;
+      log?: string;
+    },
     expected: KubeObject[],
     timeoutSeconds = 300,
     settings: Partial<WaitSettings> = {},
@@ -31,26 +37,23 @@ describe("waiting for objects", () => {
     const startedAt = performance.now();
     const now = () => state((performance.now() - startedAt) / 1000);
     const said: string[] = [];
-    const kubectl = {
+    const client = fakeClient((request) => {
+      const { pods = [], events = [], log = "TypeError: no rows" } = now();
+      if (request.verb === "log") return ok(log);
+      if (request.verb !== "list") return forbidden(request);
+      if (request.resource === "pods") return items(pods);
+      if (request.resource === "events") return Array.isArray(events) ? items(events) : events;
+      if (request.resource !== "storageclasses") return forbidden(request);
+      return items([{ metadata: { name: "late" }, volumeBindingMode: "WaitForFirstConsumer" }]);
+    });
+    const kubectl = Object.assign(client, {
       get: async (asked: readonly ObjectIdentity[]) => {
         await Promise.resolve();
         return now().objects.filter(({ kind, metadata }) =>
           asked.some((each) => each.kind === kind && each.name === metadata.name),
         );
       },
-      call: (args: readonly string[]) => {
-        if (args[1] === "pods") return Promise.resolve(JSON.stringify({ items: now().pods ?? [] }));
-        if (args[0] === "logs") return Promise.resolve(now().log ?? "TypeError: no rows");
-        if (args[1] === "events") {
-          const { events = [] } = now();
-          return events instanceof Error ? Promise.reject(events) : Promise.resolve(JSON.stringify({ items: events }));
-        }
-        if (args[1] !== "storageclasses") return Promise.reject(new KubectlError(["Error from server (Forbidden)"]));
-        return Promise.resolve(
-          JSON.stringify({ items: [{ metadata: { name: "late" }, volumeBindingMode: "WaitForFirstConsumer" }] }),
-        );
-      },
-    } as unknown as Kubectl;
+    });
     const ended = waitUntilReady(expected, {
       kubectl,
       log: (line) => said.push(line),
@@ -201,7 +204,7 @@ describe("waiting for objects", () => {
   });
 
   test("needs no permission to list events", async () => {
-    const events = new KubectlError(['events is forbidden: User "ci" cannot list resource "events"']);
+    const events = refuse("Forbidden", 'events is forbidden: User "ci" cannot list resource "events"');
     const waiting = wait((seconds) => ({ objects: [web(seconds < 30 ? 0 : 2)], events }), [web(0)]);
     expect(await after(25_000, waiting)).toBe("still waiting");
     expect(await after(10_000, waiting)).toBe("ready");
@@ -386,7 +389,6 @@ describe("a held Lease", () => {
     readonly metadata: { readonly resourceVersion?: string };
     readonly spec: object;
   }
-  const refused = (text: string) => new KubectlError([`Error from server ${text}`]);
 
   /**
    * A fake API server with one Lease. A renewal can fail before it is written, and its response can be late or lost.
@@ -397,24 +399,21 @@ describe("a held Lease", () => {
     const keep = (lease: Held) => {
       const resourceVersion = String(Number(held.metadata.resourceVersion ?? 0) + 1);
       held = { ...lease, metadata: { ...lease.metadata, resourceVersion } };
-      return JSON.stringify(held);
+      return ok(held);
     };
-    const kubectl = {
-      call: async ([verb = ""]: readonly string[], { input = "" }: { input?: string } = {}) => {
-        calls.push(verb);
-        if (verb === "get") return Promise.resolve(JSON.stringify(held));
-        if (verb === "delete") return "{}";
-        const lease = JSON.parse(input) as Held;
-        if (verb === "create") return keep(lease);
-        const refusal = renewal.refuse?.();
-        if (refusal !== undefined) throw refusal;
-        if (lease.metadata.resourceVersion !== held.metadata.resourceVersion)
-          throw refused("(Conflict): the object has been modified");
-        const answer = keep(lease);
-        await renewal.existing?.();
-        return answer;
-      },
-    } as unknown as Kubectl;
+    const kubectl = fakeClient(async ({ verb, body }) => {
+      calls.push(verb);
+      if (verb === "get" || verb === "delete") return ok(held);
+      const lease = body as unknown as Held;
+      if (verb === "create") return keep(lease);
+      const refusal = renewal.refuse?.();
+      if (refusal !== undefined) throw refusal;
+      if (lease.metadata.resourceVersion !== held.metadata.resourceVersion)
+        return refuse("Conflict", "the object has been modified");
+      const answer = keep(lease);
+      await renewal.existing?.();
+      return answer;
+    });
     const takeOver = () => keep({ ...held, spec: { ...held.spec, holderIdentity: "elsewhere/1/me" } });
     return { kubectl, calls, takeOver };
   }
@@ -426,7 +425,7 @@ describe("a held Lease", () => {
     lease.assertHeld();
     await lease.release();
     await vi.advanceTimersByTimeAsync(25_000);
-    expect(calls).toEqual(["create", "replace", "replace", "delete"]);
+    expect(calls).toEqual(["create", "update", "update", "delete"]);
   });
 
   test("that another run has taken stops this run, which then does not touch it", async () => {
@@ -446,7 +445,7 @@ describe("a held Lease", () => {
     const lease = await Lease.acquire(kubectl, "dev");
     await vi.advanceTimersByTimeAsync(65_000);
     lease.assertHeld();
-    expect(calls).toEqual(["create", "replace", "replace", "replace"]);
+    expect(calls).toEqual(["create", "update", "update", "update"]);
   });
 
   test("is not lost if the response to a renewal is lost", async () => {
@@ -456,10 +455,10 @@ describe("a held Lease", () => {
     const lease = await Lease.acquire(kubectl, "dev");
     // Without waiting for the next interval: a Lease that was not renewed for this long is about to expire.
     await vi.advanceTimersByTimeAsync(12_000);
-    expect(calls).toEqual(["create", "replace", "replace", "get", "replace"]);
+    expect(calls).toEqual(["create", "update", "update", "get", "update"]);
     await vi.advanceTimersByTimeAsync(33_000);
     lease.assertHeld();
-    expect(calls.slice(5)).toEqual(["replace", "replace", "replace"]);
+    expect(calls.slice(5)).toEqual(["update", "update", "update"]);
   });
 
   test("survives a brief API server outage, but not one longer than its duration", async () => {

@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
-import { type Kubectl, KubectlError } from "../../../src/engine/kubernetes/kubectl.ts";
 import { tryChanges } from "../../../src/engine/planner/dry-run.ts";
-import { identityOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";
+import { identityOf } from "../../../src/engine/runtime/objects.ts";
 import { object } from "../../support/engine-objects.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { refuse } from "../../support/fake-api/requests.ts";
 
 const web = (variable: object, manager = "quorum") =>
   object("Deployment", "web", {
@@ -14,17 +15,11 @@ const web = (variable: object, manager = "quorum") =>
 
 /** An API server with a live `value` of another manager, which an apply keeps. */
 function validating(kept: object) {
-  const validate = (objects: readonly KubeObject[], more: object) => {
-    const text = JSON.stringify([objects, objects.length > 0 && more]);
-    if (!text.includes('"value"') || !text.includes('"valueFrom"')) return Promise.resolve(objects);
-    return Promise.reject(
-      new KubectlError(['The Deployment "web" is invalid: valueFrom: may not be specified with value']),
-    );
-  };
-  return {
-    apply: (objects: KubeObject[]) => validate(objects, kept),
-    replace: (objects: KubeObject[]) => validate(objects, {}),
-  } as unknown as Kubectl;
+  return fakeClient(({ verb, body }) => {
+    const text = JSON.stringify([body, verb === "apply" && kept]);
+    if (!text.includes('"value"') || !text.includes('"valueFrom"')) return undefined;
+    return refuse("Invalid", 'Deployment.apps "web" is invalid: valueFrom: may not be specified with value');
+  });
 }
 
 test.each([

@@ -3,6 +3,8 @@ import { managedLabels } from "../../../components/platform/stack-labels.ts";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
 import { refuseTakenRoutes } from "../../../src/engine/planner/taken-routes.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { items, pluralOf } from "../../support/fake-api/requests.ts";
 
 const shop = "shop.example.com";
 const nginx = (name: string, value = "true") => ({ [`nginx.ingress.kubernetes.io/${name}`]: value });
@@ -19,12 +21,10 @@ const ofOwner = (owner: string, object: KubeObject): KubeObject => ({
 const traefik = { kind: "IngressClass", metadata: { name: "traefik" }, spec: { controller: "quorum.dev/ingress" } };
 
 function check(object: KubeObject, existing: KubeObject[], home = plainHome("prod", "blog")): Promise<string> {
-  const call = ([, kinds = ""]: readonly string[]) => {
-    const items =
-      kinds === "ingressclasses" ? [traefik] : existing.filter(({ kind }) => kinds.startsWith(kind.toLowerCase()));
-    return Promise.resolve(JSON.stringify({ items }));
-  };
-  return refuseTakenRoutes({ call }, home, [{ object, live: undefined }]).then(
+  const kubectl = fakeClient(({ resource }) =>
+    items([traefik, ...existing].filter(({ kind }) => pluralOf(kind) === resource)),
+  );
+  return refuseTakenRoutes(kubectl, home, [{ object, live: undefined }]).then(
     () => "",
     (error: Error) => error.message,
   );
@@ -66,8 +66,8 @@ it("it names the other stack, even if both are called prod", async () => {
 
 it("a stack keeps its route, also for a renamed service, and an unchanged one reads nothing", async () => {
   expect(await check(ingress(shop), [ofOwner("shop", ingress(shop)), ofOwner("blog", ingress(shop))])).toBe("");
-  const call = () => Promise.reject(new Error("a request"));
-  await refuseTakenRoutes({ call }, plainHome("prod"), [{ object: ingress(shop), live: ingress(shop) }]);
+  const kubectl = fakeClient(() => Promise.reject(new Error("a request")));
+  await refuseTakenRoutes(kubectl, plainHome("prod"), [{ object: ingress(shop), live: ingress(shop) }]);
 });
 
 it("staging takes a path of production's hostname only on purpose", async () => {

@@ -23,7 +23,8 @@ import { kubernetes, object, registration } from "../../support/engine-objects.t
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { loginTo } from "../../support/pulumi-login.ts";
-import { fakeKubectl } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import { type ApiRequest, isWrite, lineOf, refuse } from "../../support/fake-api/requests.ts";
 import { temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const files = {
@@ -412,7 +413,7 @@ describe("up with the Pulumi CLI", () => {
     },
   });
 
-  /** A fake pulumi that records its calls and responds from files, and a fake kubectl with the given objects. */
+  /** A fake pulumi that records its calls and responds from files, and a fake cluster with the given objects. */
   async function openOn(options: {
     exports: string[];
     live: KubeObject[];
@@ -434,7 +435,16 @@ describe("up with the Pulumi CLI", () => {
   }) {
     const workspace = temporaryWorkspace({ ...files, "Pulumi.dev.yaml": "config:\n  quorum:token: {secure: x}\n" });
     loginTo(undefined);
-    const { cluster, writes } = await fakeKubectl();
+    const read = (name: string) => readFileSync(join(workspace.stateDir, name), "utf8");
+    const [rejected = "nothing is rejected", rejection = ""] = options.rejects ?? [];
+    const writes: ApiRequest[] = [];
+    const { cluster, path: kubectl } = await fakeKubectl((request) => {
+      if (options.kubeconfigWorks === false && !/^up /m.test(read("calls"))) return refuse("Unauthorized");
+      if (isWrite(request)) writes.push(request);
+      return request.dryRun && JSON.stringify(request.body).includes(rejected)
+        ? refuse("Invalid", rejection)
+        : undefined;
+    });
     cluster.put(...options.live);
     options.exports.forEach((text, index) => writeFileSync(join(workspace.stateDir, `export-${index}`), text));
     const pulumi = fakeProgram(
@@ -456,15 +466,6 @@ case "$1 $2" in
   "preview --stack") if [ -e preview-error ]; then cat preview-error; exit 255; fi;;
   "import --file") cp "$3" imported; ${options.importFails === true ? "echo 'error: no such provider' >&2; exit 1" : "true"};;
 esac`,
-    );
-    const [rejected = "nothing is rejected", rejection = ""] = options.rejects ?? [];
-    const kubectl = fakeProgram(
-      "guarded-kubectl",
-      `cd ${workspace.stateDir}
-${options.kubeconfigWorks === false ? 'grep -q "^up " calls || { echo "error: You must be logged in to the server (Unauthorized)" >&2; exit 1; }' : ""}
-case "$*" in *"-f -"*) input=$(cat);; esac
-if [[ "$*" == *--dry-run* && "$input" == *'${rejected}'* ]]; then echo '${rejection}' >&2; exit 1; fi
-kubectl "$@" <<<"$input"`,
     );
     const lines: string[] = [];
     const pushed: PushedImage[] = [];
@@ -500,7 +501,6 @@ kubectl "$@" <<<"$input"`,
     const asked: (readonly DataLoss[])[] = [];
     const confirm = (losses: readonly DataLoss[]) => (asked.push(losses), Promise.reject(new Error("no")));
     const cli = await openPulumi({ ...settings, ...(options.prompts === true && { confirm }) });
-    const read = (name: string) => readFileSync(join(workspace.stateDir, name), "utf8");
     return {
       cli,
       cluster,
@@ -619,7 +619,7 @@ kubectl "$@" <<<"$input"`,
       exports: [stateWith(live), full],
       objects: [{ ...live, immutable: runtime.unknownValue }],
       live: [live],
-      rejects: ["immutable", 'The ConfigMap "here" is invalid: expected boolean'],
+      rejects: ["immutable", 'ConfigMap "here" is invalid: expected boolean'],
     });
     await cli.up();
     expect(ups(calls)).toHaveLength(1);
@@ -639,7 +639,9 @@ kubectl "$@" <<<"$input"`,
     const live = [database("Delete"), claim("data-db-0")];
     const { cli, lines, writes } = await openOn({ exports: [stateWith(database("Delete")), full], live });
     await cli.up();
-    expect(writes.join("\n")).toMatch(/patch statefulset db -n apps .*"whenDeleted":"Retain"/);
+    expect(writes.map((write) => `${lineOf(write)} ${JSON.stringify(write.body)}`).join("\n")).toMatch(
+      /patch statefulsets apps\/db .*"whenDeleted":"Retain"/,
+    );
     expect(lines.join("\n")).toContain("claim data-db-0 in apps is kept with its data");
   });
 
@@ -852,7 +854,9 @@ kubectl "$@" <<<"$input"`,
       /^pulumi up exited with code 255[^]*0 of 1 replicas available[^]*apps\/web was rolled back to its last working revision \(image i:good\)/,
     );
     expect(lines.at(-1)).toMatch(/apps\/web back to its last working revision/);
-    expect(writes.join("\n")).toMatch(/replace --validate=ignore --field-manager=pulumi-kubernetes -o json -f -/);
+    expect(
+      writes.map(({ verb, query }) => [verb, query.get("fieldValidation"), query.get("fieldManager")]),
+    ).toContainEqual(["update", "Ignore", "pulumi-kubernetes"]);
     expect(cluster.objects.map(({ spec }) => spec)).toEqual([
       { replicas: 1, template: { spec: { containers: [{ image: "i:good" }] } } },
     ]);

@@ -3,6 +3,7 @@ import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { diagnoseDuring } from "../../../src/engine/pulumi-cli/pulumi-diagnosis.ts";
 import { migrationAnnotation } from "../../../src/plan/jobs/index.ts";
 import { object } from "../../support/engine-objects.ts";
+import { lineOf } from "../../support/fake-api/requests.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { shortenPauses } from "../../support/short-pauses.ts";
 
@@ -113,7 +114,7 @@ test("only a migration that has had no running pod for ten minutes gets a deadli
   const runCli = () => patchedAt.promise.then(() => ({ failure: "pulumi up failed" }));
   await diagnoseDuring(runCli, read, { kubectl: cluster.kubectl, log: () => undefined });
   expect(await patchedAt.promise).toBe(11);
-  expect(cluster.writes.map(({ args = [] }) => [...args.slice(0, 3), args.at(-1)].join(" "))).toEqual([
-    'patch job unstarted {"spec":{"activeDeadlineSeconds":600}}',
+  expect(cluster.writes.map(({ request }) => request && [lineOf(request), request.body])).toEqual([
+    ["patch jobs apps/unstarted", { spec: { activeDeadlineSeconds: 600 } }],
   ]);
 }, 30_000);

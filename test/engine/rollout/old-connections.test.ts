@@ -4,7 +4,7 @@ import { closeConnections, keepConnections } from "../../../src/engine/rollout/o
 import { identityOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { object } from "../../support/engine-objects.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 import { shortenPauses } from "../../support/short-pauses.ts";
 import { broken } from "../../support/stored-cluster.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
@@ -30,9 +30,10 @@ const pod = (metadata: object = {}) =>
   object("Pod", "web-1", { namespace, metadata: { labels: { app: "web", "pod-template-hash": "a" }, ...metadata } });
 
 async function open(...objects: KubeObject[]) {
-  const { cluster } = await fakeKubectl();
+  const { cluster, path } = await fakeKubectl();
+  cluster.kinds.push({ apiVersion: "security.istio.io/v1", kind: "AuthorizationPolicy" });
   cluster.put(...objects);
-  const kubectl = new Kubectl({ path: "kubectl", access: { context: "team" }, cacheDir: temporaryDirectory() });
+  const kubectl = new Kubectl({ path, access: { context: "team" }, cacheDir: temporaryDirectory() });
   return { cluster, kubectl, copies: () => cluster.objects.filter(({ metadata }) => metadata.name.includes("-old-")) };
 }
 

@@ -3,12 +3,14 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { roleCommands, roles, rolesFor } from "../../../src/plan/security/roles.ts";
 import { packageRoot } from "../../../src/system/paths.ts";
+import { lineOf, ok, parseRequest } from "../../support/fake-api/requests.ts";
 import { refusal } from "../../support/authorizer.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl } from "../../support/served-programs.ts";
-import { json, type StoredObject } from "../../support/stored-cluster.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import type { StoredObject } from "../../support/stored-cluster.ts";
 import { namespaceRules } from "../../../src/plan/security/access-roles.ts";
+import { forAccounts } from "./account-answers.ts";
 
 const runInClone = installedCopy();
 const ana = "quorum.ana.live--shop-1";
@@ -27,19 +29,15 @@ let deployed: readonly StoredObject[] | undefined;
 
 /** A shared stack in a cluster that enforces its roles. Each command runs in a new clone. */
 async function team() {
-  const { cluster } = await fakeKubectl();
-  const answer = cluster.kubectl.bind(cluster);
   const questions: string[] = [];
   let subject: string | undefined;
-  cluster.kubectl = (args, input) => {
-    if (args.includes("can-i")) questions.push(args.join(" "));
-    const refused = subject === undefined ? undefined : refusal(cluster, subject, args, input);
+  const { cluster } = await fakeKubectl((request, stored) => {
+    if (request.verb === "review") questions.push(lineOf(request));
+    const refused = subject === undefined ? undefined : refusal(stored, subject, request);
     if (refused !== undefined) return refused;
-    if (args.includes("/api/v1/namespaces/kube-system")) return json({ metadata: { uid: "one" } });
-    if (args.some((word) => /^\/(api|apis\/[\w.]+)\/v\w+$/.test(word))) return json({});
-    if (args.some((word) => word.startsWith("jsonpath="))) return json(undefined);
-    return answer(args, input.replace('service-account-token"', '$&,"data":{"token":"dG9rZW4="}'));
-  };
+    if (request.path === "/api/v1/namespaces/kube-system") return ok({ metadata: { uid: "one" } });
+    return forAccounts(request, stored);
+  });
   const run = async (line: string, code: number, { as, version = "2", operators = ["ops"], sections }: Clone = {}) => {
     const secrets = { env: { PAY_KEY: { secure: "unset" } } };
     const stack = {
@@ -148,8 +146,15 @@ test("no role of a shared stack reads the tokens of accounts or of Pulumi", asyn
     await grant(role);
     for (const subject of [ana, "ops"])
       for (const namespace of ["quorum-system", "kube-system"])
-        for (const call of ["get secrets", "get secret token", "create secrets", "create pods"])
-          expect(refusal(cluster, subject, [...call.split(" "), "-n", namespace], "")).toBeDefined();
+        for (const [method, path] of [
+          ["GET", "secrets"],
+          ["GET", "secrets/token"],
+          ["POST", "secrets"],
+          ["POST", "pods"],
+        ] as const)
+          expect(
+            refusal(cluster, subject, parseRequest(method, `/api/v1/namespaces/${namespace}/${path}`)),
+          ).toBeDefined();
   }
 });
 

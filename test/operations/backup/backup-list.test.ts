@@ -2,6 +2,8 @@ import { expect, it, vi } from "vitest";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { type BackupRun, listBackups } from "../../../src/operations/backup/volume-backups.ts";
 import { stackBackups } from "../../../src/plan/workloads/index.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { ok } from "../../support/fake-api/requests.ts";
 import { shopSections } from "../../support/shop-stack.ts";
 
 const config = parseConfig(
@@ -22,18 +24,16 @@ it.each([
   { created: 999, backup: 38, drill: 100, overdue: ["db/data"] },
   { created: 999, backup: 10, drill: 200, overdue: ["db/data (drill)"] },
 ])("backup list, with ages in hours of %j", async ({ created, backup, drill, overdue }) => {
-  const call = ([, kind, name]: readonly string[]) => {
-    if (kind === "jobs") return Promise.resolve(JSON.stringify({ items: [] }));
+  const kubectl = fakeClient(({ resource, name }) => {
+    if (resource !== "cronjobs") return undefined;
     const [schedule, age] = name === "drill-db-data" ? ["47 5 * * 0", drill] : ["17 2 * * *", backup];
     const metadata = { name, creationTimestamp: ago(created) };
-    return Promise.resolve(
-      JSON.stringify({ metadata, spec: { schedule, timeZone: "Etc/UTC" }, status: { lastSuccessfulTime: ago(age) } }),
-    );
-  };
+    return ok({ metadata, spec: { schedule, timeZone: "Etc/UTC" }, status: { lastSuccessfulTime: ago(age) } });
+  });
   const lines: string[] = [];
   const log = vi.spyOn(process.stdout, "write").mockImplementation((line) => lines.push(String(line)) > 0);
   const code = await listBackups(
-    { config, kubectl: { call }, backups: stackBackups(config), options: {} } as unknown as BackupRun,
+    { config, kubectl, backups: stackBackups(config), options: {} } as unknown as BackupRun,
     now,
   );
   log.mockRestore();

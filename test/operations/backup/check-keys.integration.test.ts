@@ -7,11 +7,12 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { parseConfig } from "../../../src/config/parse.ts";
-import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import { checkArchiveKey, checkVolumeKey } from "../../../src/operations/backup/check-keys.ts";
 import type { VolumeBackupPlan } from "../../../src/plan/platform/index.ts";
 import { mapValues } from "../../../src/plan/util/index.ts";
 import { run } from "../../../src/system/run.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { ok } from "../../support/fake-api/requests.ts";
 import { isMissing } from "../../support/missing-program.ts";
 import { stackSections } from "../../support/stack-sections.ts";
 import { guidePolicy, serveBucket, serveRest, versitygw, withoutDeletion } from "../../support/stores.ts";
@@ -28,7 +29,7 @@ function clusterWith(values: Record<string, string>) {
     metadata: { name: "a" },
     data: mapValues(values, (text) => btoa(text)),
   };
-  const kubectl = { call: () => Promise.resolve(JSON.stringify(secret)) } as unknown as Kubectl;
+  const kubectl = fakeClient(() => ok(secret));
   return { config, kubectl, options: { stack: "prod" } };
 }
 

@@ -2,13 +2,14 @@ import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { parseConfig } from "../../../src/config/parse.ts";
-import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import { fetchDump } from "../../../src/operations/backup/dump-fetch.ts";
 import type { BackupRun } from "../../../src/operations/backup/volume-backups.ts";
 import { volumeBackupScript } from "../../../src/plan/platform/index.ts";
 import { stackBackups } from "../../../src/plan/workloads/index.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { ok } from "../../support/fake-api/requests.ts";
 import { failureOf } from "../../support/failure.ts";
 import { shopSections } from "../../support/shop-stack.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
@@ -31,21 +32,21 @@ function clusterWith(send: string, script = volumeBackupScript) {
   const pod = { metadata: { name: "pod" }, status: { containerStatuses: [{ state: { running: {} } }] } };
   const jobTemplate = { spec: { activeDeadlineSeconds: 1, template: { spec: { containers: [{ name: "client" }] } } } };
   const answers: Readonly<Record<string, object>> = {
-    "get cronjob": { metadata: { name: "backup-db-data" }, spec: { jobTemplate } },
-    "get configmap": { data: { script } },
-    "get pods": { items: [pod] },
-    "exec -n": { snapshot: "4f9c1a2b99", repository: "prod.db-data", database: "mongodb", bytes: bytes.length },
+    "get cronjobs": { metadata: { name: "backup-db-data" }, spec: { jobTemplate } },
+    "get configmaps": { data: { script } },
+    "list pods": { items: [pod] },
+    "exec pods": { snapshot: "4f9c1a2b99", repository: "prod.db-data", database: "mongodb", bytes: bytes.length },
   };
   const jobs: string[] = [];
-  const kubectl = {
-    call: (args: string[], { input = "" } = {}) => {
-      if (args[0] === "create") jobs.push(input);
-      if (args[0] === "delete") jobs.pop();
-      expect(input).not.toContain("activeDeadlineSeconds");
-      return Promise.resolve(JSON.stringify(answers[args.slice(0, 2).join(" ")] ?? {}));
-    },
-    start: () => spawn("sh", ["-c", send, stored]),
-  } as unknown as Kubectl;
+  const kubectl = fakeClient(({ verb, resource, name = "", body }) => {
+    if (verb === "create") jobs.push(name);
+    if (verb === "delete") jobs.pop();
+    expect(JSON.stringify(body)).not.toContain("activeDeadlineSeconds");
+    return ok(answers[`${verb} ${resource}`] ?? body);
+  });
+  vi.spyOn(kubectl.program, "start").mockImplementation(() =>
+    spawn("sh", ["-c", send, stored], { stdio: ["ignore", "pipe", "pipe"] }),
+  );
   const options = { stack: "prod", timeoutSeconds: 300 } as BackupRun["options"];
   const run = { config, kubectl, options, namespace: "apps", backups: stackBackups(config) };
   return { directory, jobs, fetch: (to = directory) => fetchDump(run, { snapshot: "latest", to }) };

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import type { Run } from "../../../src/operations/stack/run.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
-import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
+import { items, ok } from "../../support/fake-api/requests.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 import { stackSections } from "../../support/stack-sections.ts";
 
@@ -31,26 +31,20 @@ let annotations: Record<string, string>;
 /** Runs the step of `up` against a cluster whose Jobs end at once. @returns its output */
 async function verify(store = "bucket"): Promise<string[]> {
   cluster.put(cronJob(store, annotations, store === "suspended"));
-  const call: Kubectl["call"] = async (args, options) => {
-    if (args[0] === "logs") return end.log;
-    if (args[0] === "annotate") Object.assign(annotations, Object.fromEntries([args.at(-1)!.split("=")]));
-    if (args[0] === "create") {
+  const pod = { kind: "Pod", metadata: { name: "pod" }, spec: { containers: [] }, status: { phase: "Running" } };
+  cluster.intercept = ({ verb, resource, body }) => {
+    if (verb === "log") return ok(end.log);
+    if (verb === "patch") Object.assign(annotations, body.metadata["annotations"]);
+    if (verb === "create") {
       jobs += 1;
-      const job = JSON.parse(String(options?.input)) as KubeObject;
-      cluster.put({ ...job, status: { conditions: [{ type: end.condition, status: "True" }] } });
-      return JSON.stringify(job);
+      cluster.put({ ...body, status: { conditions: [{ type: end.condition, status: "True" }] } });
     }
-    if (args[1] === "pods")
-      return JSON.stringify({
-        items: [{ kind: "Pod", metadata: { name: "pod" }, spec: { containers: [] }, status: { phase: "Running" } }],
-      });
-    const { items } = JSON.parse(await cluster.kubectl.call(args)) as { items: KubeObject[] };
-    if (!args.includes("--ignore-not-found")) return JSON.stringify({ items });
-    return items.length === 0 ? "" : JSON.stringify(items.at(-1));
+    if (resource === "pods") return verb === "list" ? items([pod]) : ok(pod);
+    return undefined;
   };
   vi.resetModules();
   vi.doMock("../../../src/operations/stack/open-cluster.ts", () => ({
-    openStackCluster: () => Promise.resolve({ config, kubectl: { call } }),
+    openStackCluster: () => Promise.resolve({ config, kubectl: cluster.kubectl }),
   }));
   const { verifyBackups } = await import("../../../src/operations/deploy/steps.ts");
   const lines: string[] = [];

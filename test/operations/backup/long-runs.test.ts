@@ -52,7 +52,12 @@ beforeEach(() => {
   const spec = { activeDeadlineSeconds: 43_200, template: { spec: { affinity, containers: [{ name: "client" }] } } };
   for (const name of ["backup-db-data", "drill-db-data"])
     cluster.put(object("CronJob", name, { spec: { jobTemplate: { metadata: { labels: labelsOf(name) }, spec } } }));
-  cluster.put({ apiVersion: "v1", kind: "PVC", metadata: { name: "db-data" }, spec: { volumeName: "disk" } });
+  cluster.put({
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata: { name: "db-data" },
+    spec: { volumeName: "disk" },
+  });
 });
 afterEach(() => void vi.useRealTimers());
 

@@ -41,24 +41,27 @@ beforeEach(() => {
     spec: { template: { spec: { containers } } },
   };
   cluster.put(object("CronJob", "backup-db-data", { spec: { jobTemplate } }));
-  cluster.put({ apiVersion: "v1", kind: "PVC", metadata: { name: "db-data" }, spec: { volumeName: "disk" } });
+  cluster.put({
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata: { name: "db-data" },
+    spec: { volumeName: "disk" },
+  });
 });
 
 /** A cluster whose dumps end as soon as they may start. */
 function kubectl(): Kubectl {
-  const call: Kubectl["call"] = async (args, options) => {
-    const answer = await cluster.kubectl.call(args, options);
+  cluster.onRequest = () => {
     const job = cluster.running.find(({ metadata }) => metadata.name.startsWith("backup-"));
-    if (job === undefined) return answer;
+    if (job === undefined) return;
     const { name } = job.metadata;
     dumps.push(templateOf(job).spec?.containers[0]?.env?.[1]?.value);
     cluster.addPod(name, `${name}-pod`, []);
     cluster.logs.set(`${name}-pod`, [result === "Failed" ? "the store is down" : "snapshot 0a1b2c3d saved"]);
     if (result === "deleted") cluster.delete(name);
     else cluster.end(name, result);
-    return answer;
   };
-  return { ...cluster.kubectl, call, listByLabel: () => Promise.resolve([]) } as unknown as Kubectl;
+  return Object.assign(cluster.kubectl, { listByLabel: () => Promise.resolve([]) });
 }
 
 interface Given {

@@ -4,9 +4,10 @@ import type { AddressInfo } from "node:net";
 import { afterAll, expect, test, vi } from "vitest";
 import { dumpLoadReports, serverContainer } from "../../../src/plan/platform/index.ts";
 import { replicasAnnotation, unfinishedAnnotation } from "../../../src/plan/workloads/index.ts";
+import { type ApiHandler, refuse } from "../../support/fake-api/requests.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 import type { Response, StoredCluster, StoredObject } from "../../support/stored-cluster.ts";
 
 vi.setConfig({ testTimeout: 120_000 });
@@ -53,13 +54,11 @@ async function run(line: string, code = 0): Promise<string> {
 /** The cluster after `up`, which runs only once. */
 let objects: readonly StoredObject[] | undefined;
 
-/** @param respond answers instead of the cluster, unless it returns undefined */
-async function deployed(respond?: (line: string, input: string) => Response | undefined): Promise<StoredCluster> {
-  const { cluster } = await fakeKubectl();
+/** Takes the parameters of `fakeKubectl`, which apply after that `up`. */
+async function deployed(intercept?: ApiHandler, program?: Parameters<typeof fakeKubectl>[1]): Promise<StoredCluster> {
+  const { cluster } = await fakeKubectl((request) => objects && intercept?.(request), program);
   if (objects === undefined) await run("up");
   cluster.put(...(objects ??= cluster.objects));
-  const answer = cluster.kubectl.bind(cluster);
-  cluster.kubectl = (args, input) => respond?.(args.join(" "), input) ?? answer(args, input);
   return cluster;
 }
 
@@ -88,8 +87,8 @@ test("a restore announces the stop of a StatefulSet, and makes its missing claim
 });
 
 test("a restore that fails half way says that the service stays stopped, and how to go on", async () => {
-  const refusal = { code: 1, text: "Error from server (Forbidden): exceeded quota\n" };
-  await deployed((_, input) => (input.includes('"name":"restore-store-data"') ? refusal : undefined));
+  const refusal = refuse("Forbidden", "exceeded quota");
+  await deployed(({ verb, name }) => (verb === "create" && name === "restore-store-data" ? refusal : undefined));
   const text = await run("backup restore store/data --overwrite --yes", 1);
   expect(text).toContain("the restore is unfinished, so the service stays stopped");
   expect(text).toContain(`start the service, run npx quorum ${finishing}\n`);
@@ -116,10 +115,9 @@ test("a dump needs --overwrite, and its plan says whether there is a way back", 
 
 /** A cluster whose pods run, and whose Jobs report the snapshot 12ab. @param loads how each load of a dump ends */
 async function loading(...loads: Response[]): Promise<void> {
-  const cluster = await deployed((line) => {
-    if (!/(^| )exec /.test(line)) return undefined;
-    return / sh \S+\/fill\.sh$/.test(line) ? loads.shift() : { code: 0, text: "" };
-  });
+  const cluster = await deployed(undefined, (args) =>
+    / sh \S+\/fill\.sh$/.test(args.join(" ")) ? loads.shift() : undefined,
+  );
   const running = { phase: "Running", podIP: "192.0.2.5", containerStatuses: [{ name: serverContainer, ready: true }] };
   const terminated = { exitCode: 0, message: JSON.stringify({ snapshot: "12ab" }) };
   const podOf = ({ metadata: { name, namespace = "" } }: StoredObject): StoredObject => ({

@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import { queryExistingCluster } from "../../../src/operations/control-plane/existing-cluster.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { type ApiAnswer, ok, refuse } from "../../support/fake-api/requests.ts";
 
 const metrics = [
   "etcd_server_has_leader 1",
@@ -9,39 +11,40 @@ const metrics = [
 ].join("\n");
 const ready = [{ type: "Ready", status: "True" }];
 
-/** A fake kubectl that responds according to its arguments; an Error is thrown. */
-function kubectlWith(answers: readonly (readonly [string, string | Error])[]): { kubectl: Kubectl; asked: string[] } {
+type Answer = readonly [path: string, answer: string | ApiAnswer | Error];
+
+/** A cluster that responds according to the path; an Error is thrown. */
+function kubectlWith(answers: readonly Answer[]): { kubectl: Kubectl; asked: string[] } {
   const asked: string[] = [];
-  const call = (args: readonly string[]) => {
-    const words = args.join(" ");
-    asked.push(words);
-    const answer =
-      answers.find(([start]) => words.startsWith(start) && words[start.length] !== "/")?.[1] ??
-      new Error(`the server has no ${words}`);
-    return answer instanceof Error ? Promise.reject(answer) : Promise.resolve(answer);
+  const kubectl = fakeClient(({ verb, path }) => {
+    asked.push(`${verb} ${path}`);
+    const answer = answers.find(([known]) => known === path)?.[1];
+    if (answer instanceof Error) throw answer;
+    return typeof answer === "string" ? ok(answer) : answer;
+  });
+  kubectl.program.call = (args) => {
+    asked.push(args.join(" "));
+    return Promise.reject(new Error("there is no kubeconfig"));
   };
-  return { kubectl: { call } as unknown as Kubectl, asked };
+  return { kubectl, asked };
 }
 
-const answers: [string, string | Error][] = [
-  ["get --raw /version", '{"gitVersion": "v1.37.2"}'],
+const answers: Answer[] = [
+  ["/version", '{"gitVersion": "v1.37.2"}'],
   [
-    "get --raw /api/v1/nodes",
+    "/api/v1/nodes",
     JSON.stringify({
       items: [{ metadata: { name: "a" }, status: { nodeInfo: { kubeletVersion: "v1.36.3" }, conditions: ready } }],
     }),
   ],
   [
-    "get --raw /api/v1/namespaces/kube-system/pods?",
+    "/api/v1/namespaces/kube-system/pods",
     JSON.stringify({ items: [{ metadata: { name: "etcd-a" }, status: { conditions: ready } }] }),
   ],
-  ["get --raw /api/v1/namespaces/kube-system/pods/etcd-a:2381/proxy/metrics", metrics],
+  ["/api/v1/namespaces/kube-system/pods/etcd-a:2381/proxy/metrics", metrics],
+  ["/readyz", { code: 500, body: "[+]ping ok\n[-]etcd failed: reason withheld\nreadyz check failed\n" }],
   [
-    "get --raw /readyz?verbose",
-    new Error('an error on the server ("[+]ping ok\\n[-]etcd failed: reason withheld\\nreadyz check failed")'),
-  ],
-  [
-    "get --raw /apis/batch/v1/cronjobs",
+    "/apis/batch/v1/cronjobs",
     JSON.stringify({
       items: [
         {
@@ -53,7 +56,7 @@ const answers: [string, string | Error][] = [
     }),
   ],
   [
-    "get deployments",
+    "/apis/apps/v1/deployments",
     JSON.stringify({
       items: [
         {
@@ -63,7 +66,7 @@ const answers: [string, string | Error][] = [
       ],
     }),
   ],
-  ["get --raw /api/v1/nodes/a/proxy/metrics", "kubelet_certificate_manager_client_ttl_seconds 86400\n"],
+  ["/api/v1/nodes/a/proxy/metrics", "kubelet_certificate_manager_client_ttl_seconds 86400\n"],
 ];
 
 describe("an existing cluster", () => {
@@ -84,22 +87,27 @@ describe("an existing cluster", () => {
     });
     const kubelet = found.certificates.find(({ what }) => what === "kubelet of a")?.ends;
     expect(kubelet && "value" in kubelet && Math.round((kubelet.value.getTime() - Date.now()) / 3_600_000)).toBe(24);
-    for (const words of asked) expect(words).toMatch(/^(get|config view) /);
+    for (const words of asked) expect(words).toMatch(/^(list|read|config view) /);
   });
 
   it("reports why a part cannot be read, and continues with the rest", async () => {
-    const forbidden = new Error(
-      'Error from server (Forbidden): pods is forbidden: User "viewer" cannot list resource "pods"',
-    );
-    const { kubectl } = kubectlWith([["get --raw /api/v1/namespaces/kube-system/pods?", forbidden], ...answers]);
+    const forbidden = refuse("Forbidden", 'pods is forbidden: User "viewer" cannot list resource "pods"');
+    const { kubectl } = kubectlWith([["/api/v1/namespaces/kube-system/pods", forbidden], ...answers]);
     const { etcd, nodes } = await queryExistingCluster(kubectl);
     expect(etcd).toEqual({ reason: '(Forbidden): pods is forbidden: User "viewer" cannot list resource "pods"' });
     expect(nodes).toMatchObject({ value: [{ name: "a" }] });
   });
 
+  it("names a failing check in a report whose end is cut off", async () => {
+    const hooks = "[+]poststarthook/start-apiextensions-controllers ok\n".repeat(45);
+    const body = `[+]ping ok\n[-]etcd failed: reason withheld\n${hooks}readyz check failed\n`;
+    const { failing } = await queryExistingCluster(kubectlWith([["/readyz", { code: 500, body }], ...answers]).kubectl);
+    expect(failing).toEqual({ value: ["etcd"] });
+  });
+
   it("reports an external etcd", async () => {
     const { etcd } = await queryExistingCluster(
-      kubectlWith([["get --raw /api/v1/namespaces/kube-system/pods?", '{"items": []}'], ...answers]).kubectl,
+      kubectlWith([["/api/v1/namespaces/kube-system/pods", '{"items": []}'], ...answers]).kubectl,
     );
     expect(etcd).toEqual({
       reason: "no pod in kube-system has the label component=etcd: etcd runs outside the cluster",
@@ -107,7 +115,7 @@ describe("an existing cluster", () => {
   });
 
   it("that is unreachable gets only one request", async () => {
-    const { kubectl, asked } = kubectlWith([["get --raw /version", new Error("connection refused")]]);
+    const { kubectl, asked } = kubectlWith([["/version", new Error("connection refused")]]);
     expect((await queryExistingCluster(kubectl)).version).toEqual({ reason: "connection refused" });
     expect(asked).toHaveLength(1);
   });

@@ -4,7 +4,8 @@ import { afterAll, expect, test } from "vitest";
 import { fakeProgram, fakePulumi } from "../../support/fake-program.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
 import { type CommandRun, installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import { fakeSsh } from "../../support/served-programs.ts";
 import { broken, type StoredObject } from "../../support/stored-cluster.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 

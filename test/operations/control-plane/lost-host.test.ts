@@ -1,13 +1,16 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { isMapping, mapOf, valueAt } from "../../../src/plan/util/index.ts";
+import { valueAt } from "../../../src/plan/util/index.ts";
+import { type ApiAnswer, type ApiRequest, merged } from "../../support/fake-api/requests.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
-import type { StoredObject } from "../../support/stored-cluster.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import { fakeSsh } from "../../support/served-programs.ts";
+import { json, type StoredObject } from "../../support/stored-cluster.ts";
 import { untouchedExitCode } from "../../../src/plan/platform/index.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
+import { forAccounts } from "../access/account-answers.ts";
 
 const runInClone = installedCopy();
 const registry = await FakeRegistry.start();
@@ -33,12 +36,6 @@ const stackFile = (version: string, controlPlane: object) => ({
   backup: { repository: "s3:https://s3.example.com/shop", password: { secure: "unset" } },
   monitoring: { prometheus: { enabled: false }, metricsServer: { enabled: false } },
 });
-
-function merged(object: unknown, patch: unknown): unknown {
-  if (!isMapping(patch)) return patch ?? undefined;
-  const fields = Object.entries(patch).map(([key, value]) => [key, merged(mapOf(object)[key], value)] as const);
-  return { ...mapOf(object), ...Object.fromEntries(fields) };
-}
 
 const node = (name: keyof typeof hosts, status: string): StoredObject => ({
   kind: "Node",
@@ -73,24 +70,19 @@ async function withoutFirstHost() {
   };
   /** What has happened to the hosts and the data, in its order. */
   const events: string[] = [];
-  const { cluster } = await fakeKubectl();
+  const { cluster } = await fakeKubectl(respond, ([verb]) =>
+    verb === "config" ? json({ clusters: [{ name: "shop" }], contexts: [{ name: "admin@shop" }] }) : undefined,
+  );
   const find = (kind: string, name: string) =>
     cluster.objects.find((each) => each.kind.toLowerCase() === kind && each.metadata.name === name);
   const change = (kind: string, name: string, patch: unknown) =>
     cluster.put(merged(find(kind, name), patch) as StoredObject);
-  const stored = cluster.kubectl.bind(cluster);
-  cluster.kubectl = (args, input) => {
-    const [, verb, kind = "", name = ""] = /(?<!can-i) (patch|delete) (\w+) (\S+)/.exec(args.join(" ")) ?? [];
-    if (verb === "patch") change(kind, name, JSON.parse(args[args.indexOf("-p") + 1] ?? ""));
-    if (verb === "patch" && name === "db") events.push(`db has ${find(kind, name)?.spec?.replicas} pods`);
-    if (verb === "delete" && kind === "pvc") events.push(`delete ${name}`);
-    if (args.includes("view"))
-      return { code: 0, text: JSON.stringify({ clusters: [{ name: "shop" }], contexts: [{ name: "admin@shop" }] }) };
-    if (args.some((word) => /^\/(api|apis\/[\w.]+)\/v\w+$/.test(word))) return { code: 0, text: "{}" };
-    const response = stored(args, input);
-    if (input.includes("service-account-token"))
-      change("secret", "quorum-deploy-live--shop-1", { data: { token: "" } });
-    if (args.includes("create") && input.includes('"restore-db-data"')) {
+  function respond(request: ApiRequest): ApiAnswer {
+    const { verb, resource, name = "" } = request;
+    const response = forAccounts(request, cluster) ?? cluster.respond(request);
+    if (verb === "patch" && name === "db") events.push(`db has ${find("deployment", name)?.spec?.replicas} pods`);
+    if (verb === "delete" && resource === "persistentvolumeclaims") events.push(`delete ${name}`);
+    if (verb === "create" && name === "restore-db-data") {
       events.push("restore");
       if (!world.hasBackup)
         change("job", "restore-db-data", { status: { conditions: [{ type: "Failed", status: "True" }] } });
@@ -102,10 +94,10 @@ async function withoutFirstHost() {
         },
       });
     }
-    if (verb === "patch" && kind === "job" && !world.hasStore)
-      change(kind, name, { status: { conditions: [{ type: "Failed", status: "True" }] } });
+    if (verb === "patch" && resource === "jobs" && !world.hasStore)
+      change("job", name, { status: { conditions: [{ type: "Failed", status: "True" }] } });
     return response;
-  };
+  }
   const scripts = await fakeSsh((address, script) => {
     const say = (...lines: string[]) => ({ code: 0, text: ["quorum-operation", ...lines, ""].join("\n") });
     if (world.isOff && address === hosts.a.address) return { code: 255, text: "Connection timed out\n" };

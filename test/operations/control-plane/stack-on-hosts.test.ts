@@ -3,15 +3,20 @@ import { stackOnHosts } from "../../../src/operations/control-plane/stack-on-hos
 import { parseConfig } from "../../../src/config/parse.ts";
 import { formatPlan, planControlPlane } from "../../../src/plan/control-plane/index.ts";
 import { merge } from "../../../src/plan/objects/index.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { items } from "../../support/fake-api/requests.ts";
 import { type Sections, stackSections } from "../../support/stack-sections.ts";
 
 const config = parseConfig(
   merge(stackSections("rented"), { controlPlane: { hosts: { "cp-a": { sshAddress: "203.0.113.11" } } } }) as Sections,
 );
 
-async function page(...items: object[]) {
+async function page(...volumes: object[]) {
   if (config.controlPlane.mode !== "kubeadm") throw new Error("the stack has hosts");
-  const onHosts = await stackOnHosts(config, { call: () => Promise.resolve(JSON.stringify({ items })) });
+  const onHosts = await stackOnHosts(
+    config,
+    fakeClient(() => items(volumes)),
+  );
   return formatPlan(planControlPlane(config.controlPlane), "text", undefined, 22, undefined, onHosts);
 }
 

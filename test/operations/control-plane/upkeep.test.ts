@@ -2,7 +2,8 @@ import { expect, test } from "vitest";
 import { containerdArchive, runcVersion } from "../../../src/plan/control-plane/steps/index.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import { fakeSsh } from "../../support/served-programs.ts";
 
 const runInClone = installedCopy();
 const first = { a: { address: "192.0.2.11" } };

@@ -2,7 +2,8 @@ import { beforeEach, expect, test } from "vitest";
 import { stackLabel } from "../../../components/platform/stack-labels.ts";
 import { waitForCertificates } from "../../../src/operations/deploy/certificates.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
-import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { items, ok, pluralOf } from "../../support/fake-api/requests.ts";
 import { stackSections } from "../../support/stack-sections.ts";
 import { shortenPauses } from "../../support/short-pauses.ts";
 
@@ -17,16 +18,18 @@ const certificate = (name: string, status = "True") => ({
   status: condition(status, "not issued"),
 });
 
+const listed = (objects: readonly { kind: string }[], resource: string) =>
+  items(objects.filter(({ kind }) => pluralOf(kind) === resource));
+
 /** @param manager the field manager that has applied the stack */
-function wait(more: object[] = [], manager = "quorum") {
-  const items = [certificate("grafana"), certificate("metricsdemo"), ...more];
+function wait(more: { kind: string }[] = [], manager = "quorum") {
+  const objects = [certificate("grafana"), certificate("metricsdemo"), ...more];
   const managedFields = [{ manager, operation: "Apply" }];
   const metadata = { name: "allow-dns", labels: { [stackLabel]: "prod" }, managedFields };
-  const kubectl = {
-    get: () => Promise.resolve([{ kind: "NetworkPolicy", metadata }]),
-    call: () => Promise.resolve(JSON.stringify({ items })),
-  };
-  return waitForCertificates(kubectl as unknown as Kubectl, config, "prod", 0, () => undefined);
+  const kubectl = fakeClient(({ verb, resource }) =>
+    verb === "get" ? ok({ kind: "NetworkPolicy", metadata }) : listed(objects, resource),
+  );
+  return waitForCertificates(kubectl, config, "prod", 0, () => undefined);
 }
 
 test("it succeeds only if every hostname has a certificate", async () => {
@@ -55,13 +58,12 @@ test("the reason is that of the challenge, else of the issuer, else of the certi
 test("after a new certificate, it outlasts the two seconds for which Traefik delays a reload", async () => {
   let reads = 0;
   let isServed = false;
-  const call = () => {
+  const kubectl = fakeClient(({ resource }) => {
+    if (resource !== "certificates") return undefined;
     const isIssued = ++reads > 1;
     if (isIssued) setTimeout(() => (isServed = true), 2000);
-    const items = [certificate("grafana"), certificate("metricsdemo"), certificate("pay", isIssued ? "True" : "False")];
-    return Promise.resolve(JSON.stringify({ items }));
-  };
-  const kubectl = { get: () => Promise.resolve([]), call };
-  await waitForCertificates(kubectl as unknown as Kubectl, config, "prod", 600, () => undefined);
+    return items([certificate("grafana"), certificate("metricsdemo"), certificate("pay", isIssued ? "True" : "False")]);
+  });
+  await waitForCertificates(kubectl, config, "prod", 600, () => undefined);
   expect(isServed).toBe(true);
 });

@@ -1,10 +1,10 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import { type ApiAnswer, lineOf, ok, refuse } from "../../support/fake-api/requests.ts";
 import { fakePulumi } from "../../support/fake-program.ts";
 import { type CommandRun, installedCopy } from "../../support/installed-copy.ts";
-import { serveProgram } from "../../support/served-programs.ts";
-import { type Response, StoredCluster } from "../../support/stored-cluster.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 const runInClone = installedCopy();
@@ -30,28 +30,27 @@ interface Clone {
 interface Server {
   password: string;
   scripts: number;
-  /** The error for a call of kubectl, or for a script's task. */
-  fault: (call: string) => string | undefined;
+  /** The failure of a request, or of a script's task. */
+  fault: (call: string) => ApiAnswer | undefined;
 }
 
 /** A deployed stack whose database has the password `pw/1`, and answers the scripts in its pod. No command may show a password. */
 async function shop(db: object = postgres, first = "POSTGRES_PASSWORD=pw/1") {
-  const cluster = new StoredCluster(temporaryDirectory());
   const server: Server = { password: "pw/1", scripts: 0, fault: () => undefined };
-  await serveProgram("kubectl", "-f -", (args, input): Response => {
-    expect(args.join()).not.toMatch(/pw(\/|%2F)\d/);
-    const task = args.includes("exec") ? (/^(\w+) <\/dev\/null\s*$(?![^])/m.exec(input)?.[1] ?? "") : undefined;
-    const fault = server.fault(task ?? `${args.join(" ")} ${input}`);
-    if (fault !== undefined) return { code: 1, text: `${fault}\n` };
-    if (task === undefined) return cluster.kubectl(args, input);
-    server.scripts++;
-    const [, given = ""] = /^NEW_\w+=(.*)$/m.exec(input) ?? [];
-    if (task === "set_passwords") server.password = given;
-    return {
-      code: 0,
-      text: task === "set_passwords" ? "" : `${server.password === given ? "accepted" : "rejected"}\n`,
-    };
-  });
+  const { cluster } = await fakeKubectl(
+    (request) => {
+      const { verb, path, query, input } = request;
+      expect([path, ...query.values()].join()).not.toMatch(/pw(\/|%2F)\d/);
+      const task = verb === "exec" ? (/^(\w+) <\/dev\/null\s*$(?![^])/m.exec(input)?.[1] ?? "") : undefined;
+      const fault = server.fault(task ?? lineOf(request));
+      if (fault !== undefined || task === undefined) return fault;
+      server.scripts++;
+      const [, given = ""] = /^NEW_\w+=(.*)$/m.exec(input) ?? [];
+      if (task === "set_passwords") server.password = given;
+      return ok(task === "set_passwords" ? "" : `${server.password === given ? "accepted" : "rejected"}\n`);
+    },
+    ([verb]) => (verb === "exec" ? { code: 1, text: "Error from server (Forbidden): no\n" } : undefined),
+  );
   const run = async (line: string, clone: Clone = {}): Promise<CommandRun> => {
     const stack = {
       ...{ edition: 4, platform: "shared", controlPlane: { mode: "existing", context: "fake" } },
@@ -77,8 +76,7 @@ async function shop(db: object = postgres, first = "POSTGRES_PASSWORD=pw/1") {
   expectOutput(await set(`${first}\nDATABASE_URL=${url("pw/1")}`), "stored in namespace apps");
   expectOutput(await run("up"), "release 1 is deployed");
   const { matchLabels: labels } = (find("Deployment", "db")[0]?.spec?.["selector"] ?? {}) as Record<string, never>;
-  // With this name, the arguments of `exec` have the "-f -" for which the fake reads its input.
-  const pod = { kind: "Pod", metadata: { name: "db-f", namespace: "apps", labels }, status: { phase: "Running" } };
+  const pod = { kind: "Pod", metadata: { name: "db-1", namespace: "apps", labels }, status: { phase: "Running" } };
   cluster.put(pod as never);
   const stored = (): string => secret("quorum-secrets-live");
   return { cluster, server, run, set, find, secret, stored, stop: () => cluster.remove(pod as never) };
@@ -126,7 +124,7 @@ test("the same command repairs a database that has kept an earlier password, and
   expectOutput(await set("POSTGRES_PASSWORD=pw/2"), /has the new password[^]*still in service web/);
   expect(server.password).toBe("pw/2");
 
-  server.fault = (call) => (/\breplace .*quorum-secrets/.test(call) ? "Error from server: no space" : undefined);
+  server.fault = (call) => (/^update .*quorum-secrets/.test(call) ? refuse("InternalError", "no space") : undefined);
   expectOutput(await set("POSTGRES_PASSWORD=pw/3"), /apps\/db already has the new password.*same value/, 1);
   expect(stored()).not.toContain("pw/3");
   server.fault = () => undefined;
@@ -142,10 +140,17 @@ test("secret set stores nothing that the database does not get", async () => {
   expectOutput(await set("POSTGRES_PASSWORD='pw/2\nmore'"), "has a line break", 1);
   const otherCheckout = { sections: { namespaces: { monitoring: "other" } } };
   expectOutput(await set(both, "", otherCheckout), "use a checkout of that release", 1);
-  server.fault = (task) => (task === "set_passwords" ? "root cannot log in" : undefined);
+  server.fault = (task) => (task === "set_passwords" ? { exitCode: 1, stderr: "root cannot log in" } : undefined);
   expectOutput(await set(both), /has not taken .*root cannot log in.* first set that one/, 3);
-  server.fault = (task) => (task === "try_passwords" ? "Error from server (Forbidden): no" : undefined);
-  expectOutput(await set(both), /may not run commands in its pods.*--secret-only/, 3);
+  // The fake server accepts a WebSocket before it has the script. Behind a proxy, as after a refused WebSocket, kubectl runs it.
+  const kubeconfig = join(temporaryDirectory(), "config");
+  const clusters = [{ name: "fake", cluster: { server: "https://fake.invalid", "proxy-url": "http://127.0.0.1:1" } }];
+  writeFileSync(kubeconfig, JSON.stringify({ clusters, contexts: [{ name: "fake", context: { cluster: "fake" } }] }));
+  expectOutput(
+    await set(both, "", { env: { KUBECONFIG: kubeconfig } }),
+    /may not run commands in its pods.*--secret-only/,
+    3,
+  );
   stop();
   expectOutput(await set(both), /0 running pods of 1.*--secret-only/, 3);
   cluster.remove(...find("Deployment", "db"));

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { shellQuote } from "../../../src/plan/util/index.ts";
 import { fakePulumi } from "../../support/fake-program.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 
 const runInClone = installedCopy();
 const login = { PULUMI_BACKEND_URL: "file:///state" };

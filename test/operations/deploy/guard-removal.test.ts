@@ -5,7 +5,7 @@ import { fieldManagers } from "../../../src/plan/delivery/index.ts";
 import { object } from "../../support/engine-objects.ts";
 import { fakePulumi } from "../../support/fake-program.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 import type { StoredObject } from "../../support/stored-cluster.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 
@@ -44,13 +44,16 @@ const resources = [
 
 /** Runs `down` on a cluster that answers everything but the first `timeouts` reads of the guard. */
 async function down(engine: string, live: StoredObject, timeouts: number, env = {}) {
-  const { cluster, writes } = await fakeKubectl();
+  // This is how kubectl's proxy reports a login plugin that has timed out, which the client does not try again.
+  const timeout = { code: 500, body: "getting credentials: no answer in time", headers: { "audit-id": undefined } };
+  const { cluster, writes } = await fakeKubectl(({ verb, resource, name, query }) => {
+    const isGuard =
+      verb === "list"
+        ? resource === "deployments" && !query.has("labelSelector")
+        : verb === "get" && name === "allow-dns";
+    return isGuard && timeouts-- > 0 ? timeout : undefined;
+  });
   cluster.put(object("Namespace", "apps", { metadata: { labels } }), live);
-  const answer = cluster.kubectl.bind(cluster);
-  cluster.kubectl = (args, input) => {
-    const isGuard = args.includes("deployments,statefulsets") || /^[^[]+\[[^}]+"allow-dns"[^{]+$/.test(input);
-    return isGuard && timeouts-- > 0 ? { code: 1, text: "no answer in time\n" } : answer(args, input);
-  };
   const destroyed = join(temporaryDirectory(), "destroyed");
   fakePulumi({
     "stack export": `echo '${JSON.stringify({ deployment: { resources } })}'`,

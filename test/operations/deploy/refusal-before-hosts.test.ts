@@ -4,7 +4,9 @@ import { describe, expect, test, vi } from "vitest";
 import { object } from "../../support/engine-objects.ts";
 import { fakeProgram, fakePulumi } from "../../support/fake-program.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import type { ApiHandler } from "../../support/fake-api/requests.ts";
+import { fakeSsh } from "../../support/served-programs.ts";
 import type { StoredCluster, StoredObject } from "../../support/stored-cluster.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 
@@ -33,7 +35,11 @@ const violation = withWorker({ env: { DB_PASSWORD: "in-the-clear" } });
 
 /** Hosts that record no step, so that each `up` has all of them to run. */
 async function openHosts() {
-  const [{ cluster, writes }, scripts] = await Promise.all([fakeKubectl(), fakeSsh()]);
+  const api: { intercept: ApiHandler } = { intercept: () => undefined };
+  const [{ cluster, writes }, scripts] = await Promise.all([
+    fakeKubectl((request) => api.intercept(request)),
+    fakeSsh(),
+  ]);
   fakeProgram("ssh-keygen", "");
   const run = async (line: string, change: object = {}, env = {}, script?: string) => {
     scripts.length = writes.length = 0;
@@ -41,7 +47,7 @@ async function openHosts() {
     const result = await runInClone(line, files, env, script);
     return { ...result, hasRunSteps: scripts.some((text) => /^echo quorum-step/m.test(text)) };
   };
-  return { cluster, writes, run };
+  return { api, cluster, writes, run };
 }
 
 /** The cluster after the first deployment, which runs only once. */
@@ -126,16 +132,13 @@ test.each<{ of: string; change?: object; arrange?: (cluster: StoredCluster) => v
 });
 
 test.each([
-  ["The connection to the server 192.0.2.11:6443 was refused", ""],
-  ["Unable to connect to the server: x509: certificate has expired", " --engine direct"],
-])("host steps can repair a cluster for which kubectl says: %s", async (failure, flags) => {
-  const { cluster, run } = await openDeployed();
+  ["dial tcp 192.0.2.11:6443: connect: connection refused", ""],
+  ["tls: failed to verify certificate: x509: certificate has expired", " --engine direct"],
+])("host steps can repair a cluster for which kubectl's proxy says: %s", async (failure, flags) => {
+  const { api, run } = await openDeployed();
   let isRepaired = false;
   await fakeSsh((_, script) => void (isRepaired ||= /^echo quorum-step/m.test(script)));
-  const respond = cluster.kubectl.bind(cluster);
-  vi.spyOn(cluster, "kubectl").mockImplementation((args, input) =>
-    isRepaired ? respond(args, input) : { code: 1, text: `${failure}\n` },
-  );
+  api.intercept = () => (isRepaired ? undefined : { code: 500, body: failure, headers: { "audit-id": undefined } });
   expect((await run(`up --stack live${flags}`, violation)).text).toContain("violates the policy");
   expect(isRepaired).toBe(false);
   const { code, text } = await run(`up --stack live${flags}`);

@@ -1,16 +1,20 @@
 import { once } from "node:events";
-import { createServer } from "node:http";
+import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { imageCatalog } from "../../../src/config/parse.ts";
-import { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { dueAlerts } from "../../../src/operations/due/due-alerts.ts";
 import { dueOnNodes } from "../../../src/operations/due/due-nodes.ts";
+import { parts } from "../../../src/plan/catalog/index.ts";
 import { outdatedKubernetes, reportAnnotation } from "../../../src/plan/due/index.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { type ApiHandler, forbidden, readFrom } from "../../support/fake-api/requests.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { type CommandRun, installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import { fakeSsh } from "../../support/served-programs.ts";
+import { servedPart } from "../../cli/served-part.ts";
 
 const shipped = imageCatalog()["kube-apiserver"]?.tag ?? "";
 const disk = { mount: "/", sizeMiB: 40_960, percent: 98, volumes: [{ claim: "apps/db-data", usedMiB: 30_720 }] };
@@ -67,13 +71,15 @@ it.each([
   expect(outdatedKubernetes(versions, "1.37.2", "shop", Date.parse(day)).join()).toMatch(expected);
 });
 
-const readAlerts = (seconds: number = 600): Promise<string[]> =>
-  dueAlerts(
-    new Kubectl({ path: "kubectl", access: { context: "test" } }),
-    { namespace: "monitoring" },
-    "shop",
-    seconds,
-  );
+const forwardTo =
+  (server: Server): ApiHandler =>
+  (request) =>
+    readFrom(servedPart("prometheus", parts.prometheus.port), request) ?? {
+      port: (server.address() as AddressInfo).port,
+    };
+
+const readAlerts = (handler: ApiHandler, seconds: number = 600): Promise<string[]> =>
+  dueAlerts(fakeClient(handler), { namespace: "monitoring" }, "shop", seconds);
 
 it.each([
   ["", /^$/],
@@ -83,8 +89,7 @@ it.each([
   const server = createServer((_, response) => response.end(JSON.stringify({ data: { result } })));
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
-  fakeProgram("kubectl", `echo "Forwarding from 127.0.0.1:${(server.address() as AddressInfo).port}"; exec sleep 600`);
-  expect((await readAlerts()).join("\n")).toMatch(expected);
+  expect((await readAlerts(forwardTo(server))).join("\n")).toMatch(expected);
 });
 
 it("the time for Prometheus counts from the request, as a forward takes seconds from far away", async () => {
@@ -97,19 +102,18 @@ it("the time for Prometheus counts from the request, as a forward takes seconds 
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
-  fakeProgram("kubectl", `echo "Forwarding from 127.0.0.1:${(server.address() as AddressInfo).port}"; exec sleep 600`);
   for (const expected of ["alerts are firing: A", "alerts are unknown"]) {
-    const reading = readAlerts(3);
+    const reading = readAlerts(forwardTo(server), 3);
     vi.advanceTimersByTime(5000);
     expect(await reading).toEqual([expect.stringContaining(expected)]);
   }
 });
 
 it("is silent for a role that may not connect to Prometheus, but not if that hangs", async () => {
-  fakeProgram("kubectl", "echo 'Error from server (Forbidden)' >&2; exit 1");
-  expect(await readAlerts()).toEqual([]);
-  fakeProgram("kubectl", "exec sleep 600");
-  expect(await readAlerts(0.05)).toEqual([expect.stringContaining("alerts are unknown")]);
+  expect(await readAlerts(forbidden)).toEqual([]);
+  expect(await readAlerts(() => new Promise(() => undefined), 0.05)).toEqual([
+    expect.stringContaining("alerts are unknown"),
+  ]);
 });
 
 const runInClone = installedCopy();

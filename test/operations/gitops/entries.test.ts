@@ -3,8 +3,9 @@ import { refuseEntries } from "../../../src/operations/gitops/entries.ts";
 import { deliveredBy } from "../../../src/engine/inventory/delivered.ts";
 import { findWorkload } from "../../../src/operations/backup/stopped-workload.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { items, ok } from "../../support/fake-api/requests.ts";
 import { failureOf } from "../../support/failure.ts";
-import { KubectlError } from "../../../src/system/kubectl-errors.ts";
 
 /** A Deployment as a tool leaves it, and a cluster with the entry objects of these tools. */
 const deployment = (metadata: object): KubeObject => ({
@@ -19,14 +20,12 @@ const byFlux = deployment({
   labels: { "kustomize.toolkit.fluxcd.io/name": "prod-apps", "kustomize.toolkit.fluxcd.io/namespace": "flux-system" },
 });
 
-const cluster = (object: KubeObject, entries: readonly object[] | undefined) => ({
-  call: (args: readonly string[]) => {
-    if (!args.join(" ").includes(".io ")) return Promise.resolve(JSON.stringify(object));
-    return entries === undefined
-      ? Promise.reject(new KubectlError([`error: the server doesn't have a resource type "applications"`]))
-      : Promise.resolve(JSON.stringify({ items: entries }));
-  },
-});
+/** @param entries undefined if the cluster does not have their kinds */
+const cluster = (object: KubeObject, entries: readonly object[] | undefined) =>
+  fakeClient(
+    ({ verb }) => (verb === "get" ? ok(object) : entries && items(entries)),
+    entries === undefined ? [] : undefined,
+  );
 const application = (namespace: string, spec: object = {}) => ({
   kind: "Application",
   metadata: { name: "prod-apps", namespace },

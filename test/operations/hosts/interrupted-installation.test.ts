@@ -1,8 +1,10 @@
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
+import { forbidden, lineOf } from "../../support/fake-api/requests.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import { fakeSsh } from "../../support/served-programs.ts";
 import { temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const quorum = installedCopy();
@@ -26,7 +28,6 @@ const started = { ...prepared, "quorum/init.started": "", "admin.conf": "cluster
 /** A server with these files in /etc/kubernetes, which runs the script of a login, and whose API refuses all until `kubeadm init` has run. */
 async function serverWith(content: Record<string, string>) {
   const { root } = temporaryWorkspace(content);
-  const { cluster } = await fakeKubectl();
   for (const name of ["ssh-keygen", "ss", "kubeadm", "openssl"]) fakeProgram(name, "");
   const state = { isInstalled: false, earlyRequests: [] as string[] };
   await fakeSsh((_, script) => {
@@ -35,13 +36,12 @@ async function serverWith(content: Record<string, string>) {
     const input = script.replaceAll("/etc/kubernetes", root);
     return { code: 0, text: spawnSync("sh", { input, encoding: "utf8" }).stdout };
   });
-  const answer = cluster.kubectl.bind(cluster);
-  cluster.kubectl = (args, input) => {
+  const { cluster } = await fakeKubectl((request) => {
     // The watch for killed pods runs beside the deployment, and delays nothing.
-    if (state.isInstalled || args.includes("config") || args.includes("--watch")) return answer(args, input);
-    state.earlyRequests.push(args.join(" "));
-    return { code: 1, text: "Error from server (Forbidden): forbidden\n" };
-  };
+    if (state.isInstalled || request.verb === "watch") return undefined;
+    state.earlyRequests.push(lineOf(request));
+    return forbidden(request);
+  });
   return { cluster, state };
 }
 

@@ -5,7 +5,8 @@ import { tenantLoginScript } from "../../../src/plan/control-plane/steps/credent
 import { BareHost } from "../../plan/control-plane/bare-host.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import { fakeSsh } from "../../support/served-programs.ts";
 
 const runInClone = installedCopy();
 const controlPlane = {

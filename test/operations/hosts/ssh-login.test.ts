@@ -5,11 +5,12 @@ import { beforeEach, expect, test, vi } from "vitest";
 import { kubeconfigFile, kubeconfigPath } from "../../../src/engine/kubernetes/cluster-access.ts";
 import { readPulumiState, withKubeconfig } from "../../../src/engine/pulumi-cli/pulumi-state.ts";
 import { writePrivate } from "../../../src/system/files.ts";
-import { errorOf } from "../../../src/system/kubectl-errors.ts";
+import { explain, kubectlFault } from "../../../src/system/kube-api/faults.ts";
 import { packageRoot } from "../../../src/system/paths.ts";
 import { isLoginDue, loginUser, repeatLogin, saveLogin } from "../../../src/system/ssh-login.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import { fakeSsh } from "../../support/served-programs.ts";
 import { temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const runInClone = installedCopy();
@@ -119,9 +120,8 @@ test("the plugin logs in again only once its certificate has ended, and commands
   saveLogin(file, { credential, until: Date.now() - 1 });
   const { status, stderr } = plugin({ failure: "the key is denied" });
   expect(status).toBe(1);
-  expect(errorOf(`${stderr}Unable to connect to the server: getting credentials: exec`, "it").message).toBe(
-    "the key is denied",
-  );
+  const fault = kubectlFault(`${stderr}Unable to connect to the server: getting credentials: exec`);
+  expect(fault && explain(fault, "it", true).message).toBe("the key is denied");
 });
 
 test("a new token replaces every copy of the old one in the state", () => {

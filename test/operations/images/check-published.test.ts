@@ -3,7 +3,8 @@ import { expect, test } from "vitest";
 import { startCompanyProxy } from "../../support/company-proxy.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import { fakeSsh } from "../../support/served-programs.ts";
 
 const runInClone = installedCopy();
 

@@ -1,13 +1,16 @@
-import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { imageVariable } from "../../../components/image/context-hash.ts";
 import { Repository } from "../../../src/oci/repository.ts";
+import { type ApiHandler, items, lineOf, ok } from "../../support/fake-api/requests.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { startDistribution } from "../../support/real-distribution.ts";
 import { type CommandRun, installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import { fakeSsh } from "../../support/served-programs.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { releaseLabel } from "../../../src/engine/inventory/inventory.ts";
 import { staging, tenantRecord } from "../../support/tenant-files.ts";
@@ -43,20 +46,24 @@ async function newServer() {
   // Commands prefer the kubectl of the cache to that on the PATH.
   vi.stubEnv("XDG_CACHE_HOME", directory);
   onTestFinished(() => void vi.unstubAllEnvs());
-  const { cluster } = await fakeKubectl();
+  const server: { intercept?: ApiHandler } = {};
+  const { cluster } = await fakeKubectl((request, { directory: objects }) => {
+    const line = lineOf(request);
+    if (line === "portforward pods registry/built-images-0" && request.query.get("ports") === "5000") {
+      // Each connection of a forward is a request.
+      const event = "connected before the app\n";
+      if (!existsSync(join(objects, "Deployment_apps_web")) && !readFileSync(events, "utf8").endsWith(event))
+        appendFileSync(events, event);
+      return { port };
+    }
+    if (line === "get pods registry/built-images-0") return ok({ spec: { containers: [{ name: "registry" }] } });
+    if (line.startsWith("exec pods registry/built-images-0 registry garbage-collect"))
+      return ok(execFileSync(program, ["garbage-collect", config], { encoding: "utf8", stdio: "pipe" }));
+    return server.intercept?.(request);
+  });
   const isInstalled = (): boolean => scripts.some((script) => /^echo quorum-step/m.test(script));
   const scripts: string[] = await fakeSsh((_, script) =>
     !isInstalled() && /^sed .+ \S+admin\.conf\b/m.test(script) ? { code: 1, text: "" } : undefined,
-  );
-  fakeProgram(
-    "kubectl",
-    `case "$*" in
-  *"port-forward -n registry pod/built-images-0 :5000"*)
-    [ -e ${cluster.directory}/Deployment_apps_web ] || echo "connected before the app" >> ${events}
-    echo "Forwarding from 127.0.0.1:${port} -> 5000"; exec sleep 600;;
-  *"exec -n registry built-images-0 -- registry garbage-collect"*) exec ${program} garbage-collect ${config};;
-esac
-PATH='${process.env["PATH"] ?? ""}' exec kubectl "$@"`,
   );
   fakeProgram("ssh-keygen", "");
   fakeProgram(
@@ -67,7 +74,7 @@ PATH='${process.env["PATH"] ?? ""}' exec kubectl "$@"`,
   const named = (name: RegExp) => cluster.objects.filter(({ kind, metadata }) => name.test(`${kind}/${metadata.name}`));
   const digest = (): string => /sha256:\w+/.exec(JSON.stringify(named(/^Deployment\/web$/)))?.[0] ?? "";
   return {
-    ...{ cluster, data, port, named, digest, scripts, isInstalled },
+    ...{ cluster, server, data, port, named, digest, scripts, isInstalled },
     run: (line: string, code: string, files = {}, env = {}): Promise<CommandRun> => {
       writeFileSync(events, "");
       const app = { "app/Dockerfile": "FROM scratch\nUSER 10001\n", "app/code": code };
@@ -156,9 +163,10 @@ test("a stack without a registry keeps the images of its releases in its cluster
   rmSync(server.data, { recursive: true });
   const waiting = { image: `web@${digest()}`, state: { waiting: { reason: "ImagePullBackOff" } } };
   const pod = (name: string, kind: string) => ({
+    apiVersion: "v1",
     kind: "Pod",
     metadata: { name, namespace: "apps", ownerReferences: [{ kind }] },
-    status: { containerStatuses: [waiting] },
+    status: { phase: "Pending", containerStatuses: [waiting] },
   });
   cluster.put(pod("web", "ReplicaSet"), pod("migrate", "Job"));
   const script = join(temporaryDirectory(), "repair.mjs");
@@ -182,7 +190,7 @@ await repairRegistry({ stack: new Stack({ stack: "live" }), log: console.log });
 });
 
 test("other clones keep a rebuilt image until a rollback restores the earlier one", async () => {
-  const { cluster, run, events, pull, digest } = await newServer();
+  const { server, run, events, pull, digest } = await newServer();
   const up = "up --stack live";
   await run(up, "one");
   const first = digest();
@@ -194,13 +202,9 @@ test("other clones keep a rebuilt image until a rollback restores the earlier on
   expect([(await run(up, "one")).code, events(), digest()]).toEqual([0, [], rebuilt]);
 
   // As if the rebuild had come while this run was being prepared.
-  const respond = cluster.kubectl.bind(cluster);
-  cluster.kubectl = (args, input) => {
-    if (input.includes('"Lease"')) cluster.kubectl = respond;
-    return respond(
-      args.map((word) => word.replace(`${releaseLabel}=live`, `${releaseLabel}=none`)),
-      input,
-    );
+  server.intercept = ({ resource, query }) => {
+    if (resource === "leases") delete server.intercept;
+    return query.get("labelSelector")?.includes(`${releaseLabel}=live`) === true ? items([]) : undefined;
   };
   expectOutput(await run(up, "one"), "this run has missed the rebuild of web", 3);
   expect(digest()).toBe(rebuilt);

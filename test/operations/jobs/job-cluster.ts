@@ -1,10 +1,18 @@
-import { EventEmitter } from "node:events";
-import { PassThrough } from "node:stream";
 import { setImmediate as turn } from "node:timers/promises";
-import { type Kubectl, KubectlError } from "../../../src/engine/kubernetes/kubectl.ts";
+import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import { specOf, statusOf } from "../../../src/engine/kubernetes/live-fields.ts";
 import type { KubeObject, ObjectIdentity } from "../../../src/engine/runtime/objects.ts";
-import { isMapping } from "../../../src/plan/util/index.ts";
+import { isMapping, valueAt } from "../../../src/plan/util/index.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import {
+  type ApiAnswer,
+  type ApiRequest,
+  forbidden,
+  notFound,
+  ok,
+  readFrom,
+  refuse,
+} from "../../support/fake-api/requests.ts";
 import { object } from "../../support/engine-objects.ts";
 
 const labels = { "quorum.dev/job": "wake" };
@@ -27,10 +35,12 @@ export class JobCluster {
   mostRunning = 0;
   /** The turns of the event loop that a request takes. */
   delay: () => number = () => 0;
-  /** Requests with this argument are forbidden. */
+  /** Requests for this subresource are forbidden. */
   forbidden: string | undefined;
   /** The creation time of a new object. @default its resource version */
   now: (() => string) | undefined;
+  /** Acts as a controller, after each request. */
+  onRequest: () => void = () => undefined;
   #version = 0;
 
   constructor(spec: object = {}) {
@@ -81,55 +91,30 @@ export class JobCluster {
   }
 
   get kubectl(): Kubectl {
-    const call = async (args: readonly string[], { input = "{}" } = {}) => {
+    return fakeClient(async (request) => {
       for (let turns = this.delay(); turns >= 0; turns--) await turn();
-      if (args.includes(this.forbidden ?? "")) throw new KubectlError(["Error from server (Forbidden)"]);
-      return args[0] === "logs" ? this.#log(args) : (JSON.stringify(this.#respond(args, input)) ?? "");
-    };
-    const start = (args: readonly string[]) => {
-      const child = Object.assign(new EventEmitter(), {
-        stdout: new PassThrough(),
-        stderr: new PassThrough(),
-        kill: () => true,
-      });
-      child.stdout.end(this.#log(args)).on("end", () => child.emit("close", 0));
-      return child;
-    };
-    const remove = (all: readonly ObjectIdentity[]) =>
-      Promise.all(all.map(({ name }) => call(["delete", "job", name])));
-    return { call, start, remove } as unknown as Kubectl;
+      if (this.forbidden !== undefined && request.subresource === this.forbidden) return forbidden(request);
+      const answer = this.#respond(request);
+      this.onRequest();
+      return answer;
+    });
   }
 
-  #log([, pod = ""]: readonly string[]): string {
-    return (this.logs.get(pod) ?? []).map((line) => `${line}\n`).join("");
-  }
-
-  #respond(args: readonly string[], input: string): unknown {
-    const [verb, kind = "", name = ""] = args;
-    const option = (flag: string) => args.find((_, index) => args[index - 1] === flag);
-    if (verb === "delete") return this.delete(name);
-    if (verb === "annotate")
-      return this.change(kind, name, {
-        metadata: { annotations: Object.fromEntries([args.at(-1)!.split("=") as [string, string]]) },
-      });
-    if (verb === "create") {
-      const job = JSON.parse(input) as KubeObject;
-      if (this.#find("job", job.metadata.name)) throw new KubectlError(["Error from server (AlreadyExists)"]);
-      return this.put(job);
+  #respond(request: ApiRequest): ApiAnswer | undefined {
+    const { verb, resource, name = "", body } = request;
+    const kind = resource.slice(0, -1);
+    const live = this.#find(kind, name);
+    if (verb === "log") return { lines: [...(this.logs.get(name) ?? [])] };
+    if (verb === "create") return live === undefined ? ok(this.put(body)) : refuse("AlreadyExists");
+    if (verb !== "delete" && verb !== "patch") return readFrom(this.objects, request);
+    if (live === undefined) return notFound(request);
+    if (verb === "delete") {
+      this.delete(name);
+      return ok(live);
     }
-    if (verb === "patch") {
-      const patch = JSON.parse(option("-p") ?? "") as Partial<KubeObject>;
-      const version = this.#find(kind, name)?.metadata["resourceVersion"];
-      if ((patch.metadata?.["resourceVersion"] ?? version) !== version)
-        throw new KubectlError(["Error from server (Conflict)"]);
-      return this.change(kind, name, patch);
-    }
-    if (!name.startsWith("-")) return this.#find(kind, name);
-    const [label, value] = option("-l")?.split("=") ?? [];
-    const isSelected = ({ metadata }: KubeObject) =>
-      label === undefined ||
-      (value === undefined ? label in (metadata.labels ?? {}) : metadata.labels?.[label] === value);
-    return { items: this.objects.filter((each) => `${each.kind.toLowerCase()}s` === kind && isSelected(each)) };
+    const version = live.metadata["resourceVersion"];
+    const isCurrent = (valueAt(body, ["metadata", "resourceVersion"]) ?? version) === version;
+    return isCurrent ? ok(this.change(kind, name, body)) : refuse("Conflict");
   }
 
   #find(kind: string, name: string): KubeObject | undefined {

@@ -1,6 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import { waitForJob } from "../../../src/operations/jobs/job-end.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { type ApiAnswer, items, ok, refuse } from "../../support/fake-api/requests.ts";
 import { object } from "../../support/engine-objects.ts";
 
 const name = "restore-data-shop-0";
@@ -28,16 +30,14 @@ interface Answers {
 }
 
 function cluster({ condition = failed, pods = [], log, events = [] }: Answers): Kubectl {
-  const call = ([verb, kind]: readonly string[]) => {
-    if (verb === "logs") return log === undefined ? Promise.reject(new Error("no log")) : Promise.resolve(log);
-    const answers: Record<string, unknown> = {
-      job: { ...job, status: { conditions: [condition] } },
-      pods: { items: pods },
-      events: { items: events },
-    };
-    return Promise.resolve(JSON.stringify(answers[kind ?? ""]));
+  const answers: Record<string, ApiAnswer> = {
+    "get jobs": ok({ ...job, status: { conditions: [condition] } }),
+    "list pods": items(pods),
+    "get pods": ok(pods[0] ?? {}),
+    "log pods": log === undefined ? refuse("BadRequest", "no log") : ok(log),
+    "list events": items(events),
   };
-  return { call } as unknown as Kubectl;
+  return fakeClient(({ verb, resource }) => answers[`${verb} ${resource}`]);
 }
 
 const end = (answers: Answers) => waitForJob(cluster(answers), job, { timeoutSeconds: 5 });

@@ -93,7 +93,7 @@ describe("with Forbid", () => {
 
   test("a suspended job runs, and an account that cannot hold back the schedule is warned", async () => {
     const cluster = new JobCluster({ suspend: true });
-    cluster.forbidden = "--subresource=status";
+    cluster.forbidden = "status";
     const { said, runJob } = userOf(cluster, { timeoutSeconds: 0 });
     expect(await failureOf(runJob)).toContain("keeps running");
     expect(said).toEqual([
@@ -176,7 +176,9 @@ describe("the log", () => {
     [[], 1, "was deleted or replaced before it had a result"],
   ])("of a deleted run ends with the result in its events: %j", async (events, code, result) => {
     const { cluster, said, ended } = await started();
-    cluster.objects = events.map((event) => object("Event", "a", event));
+    cluster.objects = events.map((event) =>
+      object("Event", "a", { namespace: "apps", involvedObject: { uid: manual }, ...event }),
+    );
     expect([await ended, said]).toEqual([code, [`Job apps/${manual} ${result}`]]);
   });
 });

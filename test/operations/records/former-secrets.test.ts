@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { valueAt } from "../../../src/plan/util/index.ts";
 import { type Container, processOf, secretValue } from "../../support/container-process.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 
 const runInClone = installedCopy();
 const unset = { secure: "unset" };

@@ -1,29 +1,33 @@
 import { expect, test } from "vitest";
 import { restoreStore } from "../../../src/operations/secrets/restore-store.ts";
 import { nextValue, parseStore, readStore, updateStore } from "../../../src/operations/records/store.ts";
-import { type Kubectl, KubectlError } from "../../../src/engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
+import { socketFault } from "../../../src/system/kube-api/faults.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { ok, readFrom, refuse } from "../../support/fake-api/requests.ts";
 
 const id = { stack: "prod", owner: "shop-1" };
 const encoded = (content: object) => btoa(JSON.stringify(content));
 const entry = (value: string) => ({ value, time: "2026-03-01T14:05:00.000Z", user: "ana", isSet: true, replaced: [] });
 
-/** One Secret behind an API server that rejects a write unless it is based on the current version. */
-function apiServer() {
+/**
+ * One Secret behind an API server that rejects a write unless it is based on the current version.
+ *
+ * @param losesAnswers whether the connection breaks after each write that it has stored
+ */
+function apiServer(losesAnswers = false) {
   let stored: KubeObject | undefined;
   let version = 0;
-  const call = async ([verb]: readonly string[], { input = "" } = {}) => {
-    await Promise.resolve();
-    if (verb === "get") return stored === undefined ? "" : JSON.stringify(stored);
-    const object = JSON.parse(input) as KubeObject;
-    const { resourceVersion = String(version) } = object.metadata as { resourceVersion?: string };
-    if (verb === "create" && stored !== undefined)
-      throw new KubectlError(["Error from server (AlreadyExists): secrets already exists"]);
-    if (resourceVersion !== String(version)) throw new KubectlError(["the object has been modified"]);
-    stored = { ...object, metadata: { ...object.metadata, resourceVersion: String(++version) } };
-    return "";
-  };
-  const kubectl = { call, get: () => Promise.resolve(stored === undefined ? [] : [stored]) } as unknown as Kubectl;
+  const kubectl = fakeClient((request) => {
+    const { verb, body } = request;
+    if (verb === "get") return readFrom(stored === undefined ? [] : [stored], request);
+    const { resourceVersion = String(version) } = body.metadata as { resourceVersion?: string };
+    if (verb === "create" && stored !== undefined) return refuse("AlreadyExists");
+    if (resourceVersion !== String(version)) return refuse("Conflict", "the object has been modified");
+    stored = { ...body, metadata: { ...body.metadata, resourceVersion: String(++version) } };
+    if (losesAnswers) throw socketFault({ code: "ECONNRESET" }, undefined, false);
+    return ok(stored);
+  });
   return {
     kubectl,
     set: (key: string, value: string, as = id) =>
@@ -40,6 +44,15 @@ test("values that are set at the same time are all kept", async () => {
   const { set, values } = apiServer();
   await Promise.all(["a", "b", "c", "d"].map((key) => set(key, `value of ${key}`)));
   expect(Object.keys(await values()).sort()).toEqual(["a", "b", "c", "d"]);
+});
+
+test("a change is made once if the API server stores it without answering", async () => {
+  const { kubectl, values } = apiServer(true);
+  const append = () => updateStore(kubectl, id, "apps", (before) => ({ a: entry(`${before["a"]?.value ?? ""}x`) }));
+  await append();
+  expect(await values()).toEqual({ a: "x" });
+  await append();
+  expect(await values()).toEqual({ a: "xx" });
 });
 
 test("a stack of the same name in another repository neither reads nor changes the store", async () => {

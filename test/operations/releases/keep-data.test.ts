@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 import { broken, type StoredObject } from "../../support/stored-cluster.ts";
 
 const runInClone = installedCopy();

@@ -1,17 +1,20 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { ownerLabel, stackLabel } from "../../../components/platform/stack-labels.ts";
 import { appContent } from "../../../src/operations/releases/app-content.ts";
 import { chooseRelease } from "../../../src/operations/releases/choose-release.ts";
 import { historyTable } from "../../../src/operations/releases/history-table.ts";
 import { refuseOlderClaims } from "../../../src/operations/releases/older-claims.ts";
 import { appChanges, releaseChanges } from "../../../src/operations/releases/release-changes.ts";
 import { withoutSecrets } from "../../../src/operations/records/release-secrets.ts";
-import { expiredReleases } from "../../../src/operations/records/release-store.ts";
+import { createRelease, expiredReleases } from "../../../src/operations/records/release-store.ts";
 import { digestsOf, parseRelease, type Release, releaseObject } from "../../../src/operations/records/release.ts";
 import { restoreSections, withDigests } from "../../../src/operations/records/restore-sections.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { findUnrecordedImages, imageLocation } from "../../../src/operations/records/running-release.ts";
 import type { Config } from "../../../src/config/parse.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { readFrom, refuse } from "../../support/fake-api/requests.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 
 const id = { stack: "shop", owner: "shop-1a2b3c" };
@@ -206,16 +209,25 @@ describe("the configuration of a rollback", () => {
   });
 });
 
+test("a release whose number is taken counts as stored only if it is the same", async () => {
+  const stored = [releaseObject(id, release(1))];
+  const kubectl = fakeClient((request) => readFrom(stored, request) ?? refuse("AlreadyExists"));
+  await createRelease(kubectl, id, release(1));
+  for (const other of [{ user: "ana" }, { config: services({ web: {} }) }])
+    await expect(createRelease(kubectl, id, release(1, other))).rejects.toThrow("AlreadyExists");
+});
+
 test("an image that dev has deployed is in no release, unlike one that the stack file names", async () => {
   const other = release(9).images["shop"];
   const spec = { template: { spec: { containers: [{ name: "web", image: other }] } } };
+  const labels = { [stackLabel]: id.stack, [ownerLabel]: id.owner };
   const { kubectl } = new FakeCluster([
-    { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web", namespace: "apps" }, spec },
+    { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web", namespace: "apps", labels }, spec },
   ]);
   const find = (latest: Release) =>
     findUnrecordedImages(
       kubectl,
-      imageLocation({ namespaces: { apps: "apps" }, images: { registry: "example.com" } } as Config),
+      imageLocation({ owner: id.owner, namespaces: { apps: "apps" }, images: { registry: "example.com" } } as Config),
       "shop",
       latest,
     );

@@ -5,7 +5,7 @@ import { parseRelease, releaseObject } from "../../../src/operations/records/rel
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 import type { StoredCluster } from "../../support/stored-cluster.ts";
 import { Repository } from "./history.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 
 const runInClone = installedCopy();
 const image = `registry.example.com/api:1.0.0@sha256:${"a".repeat(64)}`;
@@ -38,6 +38,7 @@ module.exports = () => deploy({ extend: ({ provider, namespace }) => {
 
 test("only up and down change the objects of extend, and they list those that they delete", async () => {
   const { cluster } = await fakeKubectl();
+  cluster.kinds.push({ apiVersion: "cert-manager.io/v1", kind: "Certificate" });
   const own = () => cluster.objects.filter(({ metadata }) => metadata.name.startsWith("own-"));
   const api = () => JSON.stringify(cluster.objects.filter(({ metadata }) => metadata.name.startsWith("api")));
   const older = 'flags("own-changed", "old"); flags("own-removed", "old");';

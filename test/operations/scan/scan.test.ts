@@ -7,9 +7,10 @@ import { fakeProgram } from "../../support/fake-program.ts";
 import { FakeRegistry, user } from "../../support/fake-registry.ts";
 import { type CommandRun, installedCopy } from "../../support/installed-copy.ts";
 import { type ScannedServer, scannedServer } from "../../support/scanned-server.ts";
-import { json, type StoredObject } from "../../support/stored-cluster.ts";
+import type { StoredObject } from "../../support/stored-cluster.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { staging, tenantRecord } from "../../support/tenant-files.ts";
+import { forAccounts } from "../access/account-answers.ts";
 
 const runInClone = installedCopy();
 const scan = "supply-chain scan";
@@ -36,8 +37,12 @@ echo '{"matches": '"\${matches:-[]}"', "descriptor": {"db": {"status": {"built":
 /** The cluster and its registry after each kind of first release, which is deployed only once. */
 const firstReleases = new Map<string, { objects: StoredObject[] } & Pick<FakeRegistry, "blobs" | "manifests">>();
 
-async function deployed(matches = matchesFile(["High", "2"]), sections: object = {}): Promise<ScannedServer> {
-  const server = await scannedServer(runInClone);
+async function deployed(
+  matches = matchesFile(["High", "2"]),
+  sections: object = {},
+  intercept?: Parameters<typeof scannedServer>[1],
+): Promise<ScannedServer> {
+  const server = await scannedServer(runInClone, intercept);
   const { cluster, registry } = server;
   fakeGrype();
   server.publishBase({ matches });
@@ -228,17 +233,14 @@ test("promoted images are rebuilt where they came from", async () => {
 });
 
 test("the role developer reads the cluster's registry, and the account for drift is told so", async () => {
-  const { run, cluster } = await deployed();
-  cluster.put({ kind: "Namespace", metadata: { name: "quorum-system" } });
-  const answer = cluster.kubectl.bind(cluster);
   let subject: string | undefined;
-  cluster.kubectl = (args, input) => {
-    const refused = subject === undefined ? undefined : refusal(cluster, subject, args, input);
-    if (refused !== undefined) return refused;
-    if (args.some((word) => /^\/(api|apis\/[\w.]+)\/v\w+$/.test(word))) return json({});
-    if (args.some((word) => word.startsWith("jsonpath="))) return json(undefined);
-    return answer(args, input.replace('service-account-token"', '$&,"data":{"token":"dG9rZW4="}'));
-  };
+  const { run, cluster } = await deployed(
+    undefined,
+    {},
+    (request, stored) =>
+      (subject === undefined ? undefined : refusal(stored, subject, request)) ?? forAccounts(request, stored),
+  );
+  cluster.put({ kind: "Namespace", metadata: { name: "quorum-system" } });
   for (const [role, output, code] of [
     ["developer", "1 fixable finding in 1 image", 0],
     ["preview", "not scanned: this account may not forward a port to the cluster's registry", 1],

@@ -8,7 +8,7 @@ import { installedCopy } from "../../support/installed-copy.ts";
 import { isMissing } from "../../support/missing-program.ts";
 import { resticDirectory } from "../../support/real-restic.ts";
 import { openRepository } from "../../support/restic-repository.ts";
-import { fakeKubectl } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 import { serveAppendOnly } from "../../support/stores.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 

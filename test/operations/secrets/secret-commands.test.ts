@@ -1,9 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { type ApiHandler, forbidden, lineOf, refuse } from "../../support/fake-api/requests.ts";
 import { fakePulumi } from "../../support/fake-program.ts";
 import { type CommandRun, installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 import { broken } from "../../support/stored-cluster.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { parseRelease, releaseObject } from "../../../src/operations/records/release.ts";
@@ -26,7 +27,8 @@ interface Clone {
 
 /** An empty cluster. Each command runs in a new clone, and fails the test if it prints a value. */
 async function team() {
-  const { cluster, writes } = await fakeKubectl();
+  const server: { intercept?: ApiHandler } = {};
+  const { cluster, writes } = await fakeKubectl((request) => server.intercept?.(request));
   const run = async (line: string, clone: Clone = {}) => {
     const { edition = 4, version = "1", secrets = { PAY_KEY: unset } } = clone;
     const web = {
@@ -58,7 +60,7 @@ async function team() {
       ]),
     );
   return {
-    ...{ cluster, writes, run, entries },
+    ...{ cluster, server, writes, run, entries },
     set: (value: string, flags = "", clone: Clone = {}) =>
       run(`secret set --env-file .env${flags}`, { ...clone, files: { ".env": `PAY_KEY=${value}\nDEBUG=1\n` } }),
     running: () => entries("web-env"),
@@ -214,39 +216,44 @@ test("the Pulumi CLI encrypts a new value, and gets the running one for a rollba
   expect(readFileSync(calls, "utf8")).toContain(`quorum:${key} value-3\n`);
 });
 
+test("up goes on if its API server fails between storing its secrets or its release and answering", async () => {
+  const { cluster, server, run, running } = await team();
+  const unanswered: string[] = [];
+  server.intercept = (request) => {
+    if (request.verb !== "create" || !/^quorum-(secrets|release)-/.test(request.name ?? "")) return undefined;
+    const answer = cluster.respond(request);
+    if (answer.code !== undefined) return answer;
+    unanswered.push(request.resource);
+    return refuse("ServiceUnavailable", "apiserver is shutting down");
+  };
+  const result = await run("up", { env: local("value-1") });
+  expectOutput(result, "release 1 is deployed");
+  expect(result.text).toContain("stored in the cluster");
+  expect([unanswered.sort(), running()]).toEqual([["configmaps", "secrets"], { PAY_KEY: "value-1" }]);
+});
+
 test("a deployment stops if a colleague has stored a value while it was being prepared", async () => {
-  const { cluster, run, set, running, stores } = await team();
+  const { cluster, server, run, set, running, stores } = await team();
   await run("up", { env: local("value-1") });
   const before = stores();
   await set("value-2");
   const after = stores();
   cluster.put(...before);
-  const respond = cluster.kubectl.bind(cluster);
-  cluster.kubectl = (args, input) => {
-    if (input.includes('"Lease"')) cluster.put(...after);
-    return respond(args, input);
-  };
+  server.intercept = ({ resource }) => void (resource === "leases" && cluster.put(...after));
   expectOutput(await run("up"), "after this run had chosen its value", 1);
   expect(running()).toEqual({ PAY_KEY: "value-2" });
 });
 
 test.each([
   ["read Secrets", "quorum-secrets-live", ""],
-  ["try changes or read Secrets", '"Secret"', ""],
+  ["try changes or read Secrets", " secrets ", ""],
   ["read Secrets", "quorum-secrets-live", " --engine cli"],
 ])(
   "a preview by an account that may not %s goes on without values, and says so once (%#)",
   async (what, denied, flags) => {
-    const { cluster, run } = await team();
+    const { server, run } = await team();
     fakePulumi();
-    const respond = cluster.kubectl.bind(cluster);
-    cluster.kubectl = (args, input) =>
-      input.includes(denied)
-        ? {
-            code: 1,
-            text: 'Error from server (Forbidden): secrets is forbidden: User "ci" cannot get resource "secrets"\n',
-          }
-        : respond(args, input);
+    server.intercept = (request) => (lineOf(request).includes(denied) ? forbidden(request) : undefined);
     const result = await run(`preview${flags}`);
     expectOutput(result, "the values of secrets are not compared");
     expect(result.text.match(/(?<=this account may not ).*?(?=,)/g)).toEqual([what]);
@@ -320,15 +327,13 @@ test.each(["partial", "unfinished"] as const)(
 );
 
 test("a value reaches the pods if it is set again after a failure, and the clone's other sections do not", async () => {
-  const { cluster, run, set, deployment } = await team();
+  const { server, run, set, deployment } = await team();
   await run("up", { env: local("value-1") });
-  const [before, respond] = [deployment(), cluster.kubectl.bind(cluster)];
-  cluster.kubectl = (args, input) =>
-    args.includes("apply") && !args.includes("--dry-run=server") && input.includes('"kind":"Deployment"')
-      ? { code: 1, text: "Error from server (BadRequest): denied by a webhook\n" }
-      : respond(args, input);
+  const before = deployment();
+  server.intercept = ({ verb, resource, dryRun }) =>
+    verb === "apply" && resource === "deployments" && !dryRun ? refuse("BadRequest", "denied by a webhook") : undefined;
   expectOutput(await set("value-2"), /release 2 failed[^]*the new value is saved, but pods may not have it/, 1);
-  cluster.kubectl = respond;
+  delete server.intercept;
   const sections = { security: { generatedSecrets: { unreleased: {} } } };
   expectOutput(await set("value-2", "", { sections }), "the pods run with the new value");
   expect(deployment()).not.toBe(before);

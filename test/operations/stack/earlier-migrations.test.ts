@@ -1,13 +1,15 @@
 import { expect, test, vi } from "vitest";
+import { type ApiHandler, ok } from "../../support/fake-api/requests.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 import type { StoredObject } from "../../support/stored-cluster.ts";
 
 const runInClone = installedCopy();
 
 /** A stack with two releases, whose latest migration has not ended. */
 async function interrupted(phase: "Running" | "Pending") {
-  const { cluster, writes } = await fakeKubectl();
+  const server: { intercept?: ApiHandler } = {};
+  const { cluster, writes } = await fakeKubectl((request) => server.intercept?.(request));
   const run = (line: string, version: string, name = "migrate") => {
     const stack = {
       ...{ edition: 4, platform: "shared", controlPlane: { mode: "existing", context: "fake" } },
@@ -32,11 +34,11 @@ async function interrupted(phase: "Running" | "Pending") {
   cluster.put({ ...job, status: {} }, { ...pod, status: { phase, containerStatuses } });
   writes.length = 0;
   const end = () => cluster.put(job, { ...pod, status: { phase: "Succeeded" } });
-  return { cluster, writes, run, name, end, names: () => jobs().map(({ metadata }) => metadata.name) };
+  return { cluster, server, writes, run, name, end, names: () => jobs().map(({ metadata }) => metadata.name) };
 }
 
 test("up and rollback neither replace nor delete a migration that runs, also after its job is renamed", async () => {
-  const { cluster, run, name, end, names } = await interrupted("Running");
+  const { cluster, server, run, name, end, names } = await interrupted("Running");
   for (const [line, job] of [
     ["up", "migrate"],
     ["up", "schema"],
@@ -48,13 +50,12 @@ test("up and rollback neither replace nor delete a migration that runs, also aft
   }
 
   // The migration ends once the command has seen it run.
-  const answer = cluster.kubectl.bind(cluster);
-  vi.spyOn(cluster, "kubectl").mockImplementation((args, input) => {
-    if (args.includes("logs")) return { code: 0, text: `${new Date().toISOString()} still migrating\n` };
-    const response = answer(args, input);
-    if (args.includes("pods") && args.includes("quorum.dev/job")) end();
+  server.intercept = (request) => {
+    if (request.verb === "log") return ok(`${new Date().toISOString()} still migrating\n`);
+    const response = cluster.respond(request);
+    if (request.resource === "pods" && request.query.get("labelSelector") === "quorum.dev/job") end();
     return response;
-  });
+  };
   const { code, text } = await run("up", "3");
   expect([code, names().length, names().includes(name)], text).toEqual([0, 1, false]);
   expect(text).toContain("waiting for the job migrate of an earlier deployment");

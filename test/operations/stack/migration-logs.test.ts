@@ -1,12 +1,15 @@
 import { expect, test } from "vitest";
+import { ok } from "../../support/fake-api/requests.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 import { broken, type StoredObject } from "../../support/stored-cluster.ts";
 
 const runInClone = installedCopy();
 
 test("the log of a failed migration is printed once", async () => {
-  const { cluster } = await fakeKubectl();
+  const { cluster } = await fakeKubectl(({ verb, query }) =>
+    verb === "log" ? ok(`${query.has("timestamps") ? "2026-01-01T00:00:00Z " : ""}schema bad\n`) : undefined,
+  );
   const state = { terminated: { exitCode: 1, reason: "Error" } };
   const podOf = ({ metadata: { name, namespace = "", uid }, spec }: StoredObject): StoredObject => {
     const template = spec?.["template"] as StoredObject;
@@ -18,13 +21,8 @@ test("the log of a failed migration is printed once", async () => {
       status: { phase: "Failed", containerStatuses: [{ name: "migrate", containerID: "1", state }] },
     };
   };
-  const [put, answer] = [cluster.put.bind(cluster), cluster.kubectl.bind(cluster)];
+  const put = cluster.put.bind(cluster);
   cluster.put = (...objects) => put(...objects, ...objects.filter(({ kind }) => kind === "Job").map(podOf));
-  cluster.kubectl = (args, input) => {
-    if (!args.includes("logs")) return answer(args, input);
-    const time = args.some((word) => word.startsWith("--timestamps")) ? "2026-01-01T00:00:00Z " : "";
-    return { code: 0, text: `${time}schema bad\n` };
-  };
   const { code, text } = await runInClone("up --stack live", {
     "Pulumi.live.yaml": {
       ...{ edition: 4, platform: "shared", controlPlane: { mode: "existing", context: "fake" } },

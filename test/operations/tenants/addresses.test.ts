@@ -1,10 +1,12 @@
 import { Resolver } from "node:dns/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { imageCatalog } from "../../../src/config/parse.ts";
+import { operatorKinds } from "../../support/fake-api/client.ts";
 import { installedRoot } from "../../support/commands/modules.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { installedCopy, projectText } from "../../support/installed-copy.ts";
-import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import { fakeSsh } from "../../support/served-programs.ts";
 import { staging, tenantRecord } from "../../support/tenant-files.ts";
 
 const quorum = installedCopy();
@@ -29,6 +31,7 @@ const owner = (address: string) => ({
 /** A server with its owner and a tenant from another repository, whose record has the server's first address. No name has a record. */
 async function sharedServer() {
   const { cluster, writes } = await fakeKubectl();
+  cluster.kinds.push(...operatorKinds.filter(({ apiVersion }) => apiVersion.includes("cert-manager.io/")));
   await fakeSsh((_, script) =>
     script.includes("say clock") ? { code: 0, text: `quorum-operation\naddress ${oldAddress}\nhost a\n` } : undefined,
   );
@@ -109,7 +112,12 @@ test("status says that a held order needs up, which ends the hold of an earlier 
   const metadata = { name: "web", namespace: "apps", annotations: { "cert-manager.io/certificate-name": "web" } };
   const conditions = [{ type: "Ready", status: "False", message: "policy 'quorum-acme-hold' denied request" }];
   cluster.put(
-    { kind: "Certificate", metadata: { name: "web", namespace: "apps" }, spec: { dnsNames: ["shop.example.com"] } },
+    {
+      apiVersion: "cert-manager.io/v1",
+      kind: "Certificate",
+      metadata: { name: "web", namespace: "apps" },
+      spec: { dnsNames: ["shop.example.com"] },
+    },
     { kind: "CertificateRequest", metadata, spec: {}, status: { conditions } },
   );
   records["shop.example.com"] = [];
@@ -117,7 +125,7 @@ test("status says that a held order needs up, which ends the hold of an earlier 
   writes.length = 0;
   await asOwner("up");
   expect(holds()).toEqual([]);
-  expect(writes.at(-1)).toContain("annotate certificaterequests.cert-manager.io web -n apps");
+  expect(writes.at(-1)).toContain("patch certificaterequests apps/web");
 });
 
 test("after a move, resize names the records of all stacks, and no tenant is told the old address", async () => {
@@ -153,11 +161,11 @@ test("a rollback with an outdated record deploys for what the owner runs", async
 });
 
 test("without an answer of its server, a stack is sent to the key of its hosts", async () => {
-  const { cluster } = await sharedServer();
-  cluster.kubectl = () => ({
-    code: 1,
-    text: `Unable to connect to the server: dial tcp ${oldAddress}:6443: i/o timeout\n`,
-  });
+  await sharedServer();
+  fakeProgram(
+    "kubectl",
+    `echo 'Unable to connect to the server: dial tcp ${oldAddress}:6443: i/o timeout' >&2; exit 1`,
+  );
   const { text } = await quorum("status --stack live", { "Pulumi.live.yaml": owner(oldAddress) });
   expect(text).toContain("if they have moved, set their new addresses in quorum:controlPlane.hosts");
   expect(text).not.toContain("local status");

@@ -8,7 +8,8 @@ import { installedRoot } from "../../support/commands/modules.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
 import { installedCopy, projectText } from "../../support/installed-copy.ts";
-import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import { fakeSsh } from "../../support/served-programs.ts";
 import { staging, tenantRecord } from "../../support/tenant-files.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { clusterRecordSchema } from "../../../src/config/schema/cluster-record.ts";
@@ -118,7 +119,7 @@ test("two stacks of one name cannot back up to one place", async () => {
   cluster.put({
     kind: "Secret",
     metadata: {
-      name: "volume-backup",
+      name: "quorum-volume-backup",
       namespace: "other",
       labels: { "quorum.dev/stack": "prod", "quorum.dev/owner": "shop-1" },
     },

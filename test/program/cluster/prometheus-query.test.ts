@@ -1,17 +1,21 @@
-import { spawn } from "node:child_process";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import type { KubectlClient } from "../../../src/system/kubectl.ts";
+import { parts } from "../../../src/plan/catalog/index.ts";
 import { queryPrometheus } from "../../../src/program/cluster/prometheus-query.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { readFrom } from "../../support/fake-api/requests.ts";
+import { servedPart } from "../../cli/served-part.ts";
 
 /** Queries a server that gives this answer, behind a fake port-forward. */
 async function answered(status: number, body: string) {
   const server = createServer((_, response) => response.writeHead(status).end(body));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   onTestFinished(() => void server.close());
-  const forward = `echo "Forwarding from 127.0.0.1:${(server.address() as AddressInfo).port}"; exec sleep 60`;
-  const kubectl = { start: () => spawn("sh", ["-c", forward]) } as unknown as KubectlClient;
+  const objects = servedPart("prometheus", parts.prometheus.port);
+  const kubectl = fakeClient(
+    (request) => readFrom(objects, request) ?? { port: (server.address() as AddressInfo).port },
+  );
   return queryPrometheus(kubectl, { namespace: "monitoring", tls: undefined }, ["up"]);
 }
 

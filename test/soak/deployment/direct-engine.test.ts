@@ -28,7 +28,7 @@ let client: Kubectl;
 
 /** The Lease of the test's stack, as kubectl shows it. */
 const shownLease = (...how: string[]) =>
-  client.call(["get", "lease", `quorum-${stack}`, "-n", "quorum-system", ...how]);
+  client.program.call(["get", "lease", `quorum-${stack}`, "-n", "quorum-system", ...how]);
 
 const space = (): Wanted => ({ apiVersion: "v1", kind: "Namespace", metadata: { name: stack } });
 const settings = (name: string, data: Record<string, string>, options?: Wanted["options"]): Wanted => ({
@@ -111,7 +111,7 @@ const get = async (kind: string, name: string, apiVersion = "v1") =>
   (await client.get([{ apiVersion, kind, namespace: stack, name }]))[0];
 const data = async (name: string) => (await get("ConfigMap", name))?.["data"];
 const inventoryOf = async (name: string) => (await client.get([inventoryIdentity(name)]))[0];
-const change = (...args: string[]) => client.call([...args, "-n", stack]);
+const change = (...args: string[]) => client.program.call([...args, "-n", stack]);
 
 beforeAll(async () => {
   kubectlPath = await toolPath("kubectl");
@@ -123,7 +123,7 @@ beforeEach(() => {
 });
 afterAll(async () => {
   const selector = `quorum.dev/stack in (${stacks.join(",")})`;
-  await client.call(["delete", "namespaces,customresourcedefinitions", "-l", selector]);
+  await client.program.call(["delete", "namespaces,customresourcedefinitions", "-l", selector]);
   await client.remove(stacks.map(inventoryIdentity), 10);
   rmSync(stateDir, { recursive: true, force: true });
 });
@@ -178,7 +178,7 @@ describe("the direct engine on a real API server", () => {
   });
 
   test("refuses to change objects that it did not create, and so never deletes them", async () => {
-    await client.call(["create", "namespace", stack]);
+    await client.program.call(["create", "namespace", stack]);
     await change("create", "configmap", "theirs", "--from-literal=x=theirs");
     const expected = [space(), settings("theirs", { x: "ours" })];
     for (const work of [() => preview(session(expected), false), () => up(session(expected))]) {
@@ -188,7 +188,7 @@ describe("the direct engine on a real API server", () => {
     }
     await down(session(expected));
     expect(await data("theirs")).toEqual({ x: "theirs" });
-    await client.call(["label", "namespace", stack, `quorum.dev/stack=${stack}`]);
+    await client.program.call(["label", "namespace", stack, `quorum.dev/stack=${stack}`]);
     await change("label", "configmap", "theirs", `quorum.dev/stack=${stack}`);
     await up(session(expected));
     expect(await data("theirs")).toEqual({ x: "ours" });
@@ -246,7 +246,7 @@ describe("the direct engine on a real API server", () => {
       data: { x: "1", old: "1" },
     });
     const input = JSON.stringify({ apiVersion: "v1", kind: "List", items: [made("kept"), made("dropped")] });
-    await client.call(["create", "--field-manager=pulumi-kubernetes", "-f", "-"], { input });
+    await client.program.call(["create", "--field-manager=pulumi-kubernetes", "-f", "-"], { input });
     await client.remove([inventoryIdentity(stack)], 10);
 
     const expected = [space(), settings("kept", { x: "1" })];
@@ -271,13 +271,13 @@ describe("the direct engine on a real API server", () => {
       },
     });
     await up(session([space()]));
-    await client.call(["create", "-f", "-"], {
+    await client.program.call(["create", "-f", "-"], {
       input: JSON.stringify(lease(new Date().toISOString().replace("Z", "000Z"))),
     });
     expect(await failureOf(() => up(session([space(), settings("a", {})])))).toMatch(
       /^stack engine-test-\d is being changed by another run \(elsewhere\/1\/somebody, since 2026-01-01T00:00:00/,
     );
-    await client.call(["replace", "-f", "-"], { input: JSON.stringify(lease("2020-01-01T00:00:00.000000Z")) });
+    await client.program.call(["replace", "-f", "-"], { input: JSON.stringify(lease("2020-01-01T00:00:00.000000Z")) });
     await up(session([space(), settings("a", {})]));
     const left = await shownLease("--ignore-not-found", "-o", "name");
     expect(left).toBe("");
@@ -304,7 +304,7 @@ describe("the direct engine on a real API server", () => {
       (await inventoryOf(stack)) === undefined
         ? 0
         : (
-            JSON.parse(await client.call(["get", "configmaps", "-n", stack, "-o", "json"])) as {
+            JSON.parse(await client.program.call(["get", "configmaps", "-n", stack, "-o", "json"])) as {
               items: KubeObject[];
             }
           ).items.length;
@@ -315,7 +315,7 @@ describe("the direct engine on a real API server", () => {
     expect(holder.startsWith(`${hostname()}/${child.pid ?? ""}/`)).toBe(true);
     await up(session([space()]));
     const left = JSON.parse(
-      await client.call(["get", "configmaps", "-n", stack, "-l", `quorum.dev/stack=${stack}`, "-o", "json"]),
+      await client.program.call(["get", "configmaps", "-n", stack, "-l", `quorum.dev/stack=${stack}`, "-o", "json"]),
     ) as { items: KubeObject[] };
     expect(left.items).toEqual([]);
   });

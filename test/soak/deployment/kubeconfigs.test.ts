@@ -83,10 +83,12 @@ describe.each([
   test("the stack is deployed", async () => {
     use({});
     await user.shell(`npm install -D ${await archive()} && { [ -e Pulumi.yaml ] || npx --no quorum init; }`);
-    const pods = () => kubectl(["get", "pods", "-n", stack, "-l", `app=web`, "-o", "name"]);
-    const before = number === 0 ? undefined : await pods();
+    const path = "jsonpath={.metadata.uid} {.metadata.generation} {.metadata.managedFields[*].manager}";
+    const web = () => kubectl(["get", "deployment", "web", "-n", stack, "-o", path]);
+    const before = number === 0 ? undefined : await web();
     await quorum("up");
-    if (before !== undefined) expect(before).toContain(await pods());
+    expect(await web()).toMatch(/^\S+ \d+ .*quorum/);
+    if (before !== undefined) expect(await web()).toBe(before);
   });
 
   test.each(Object.entries(variants))(

@@ -6,7 +6,8 @@ import { packageRoot } from "../../../src/system/paths.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
 import { sourceCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl, fakeSsh } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
+import { fakeSsh } from "../../support/served-programs.ts";
 import { temporaryDirectory, temporaryWorkspace } from "../../support/temporary-files.ts";
 import { isMapping, withoutKeys } from "../../../src/plan/util/index.ts";
 

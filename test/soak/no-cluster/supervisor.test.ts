@@ -4,7 +4,7 @@ import { packageRoot } from "../../../src/system/paths.ts";
 import { RealCli } from "../../e2e/support/real-engine/real-cli.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { sourceCopy } from "../../support/installed-copy.ts";
-import { fakeKubectl } from "../../support/served-programs.ts";
+import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 import { broken } from "../../support/stored-cluster.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 

@@ -26,16 +26,17 @@ function callServed({ readsInput, respond }: ServedProgram, args: readonly strin
   const [stdin, stdout, stderr] = [new PassThrough(), new PassThrough(), new PassThrough()];
   const killed = Promise.withResolvers<unknown>();
   const kill = () => killed.resolve(stdin.end());
-  const child = Object.assign(new EventEmitter(), { stdin, stdout, stderr, kill });
+  const child = Object.assign(new EventEmitter(), { stdin, stdout, stderr, kill, unref: () => undefined });
   const closed = Promise.all([once(stdout, "close"), once(stderr, "close")]);
   const run = async () => {
     const input = args.join(" ").includes(readsInput) ? await text(stdin) : "";
     stdin.resume();
     await setImmediate();
     // The script's shell drops the last line breaks too.
-    const { code, text: printed, keepsRunning } = respond(args, input.replace(/\n+$/, ""));
+    const { code, text: printed, keepsRunning, onEnd } = respond(args, input.replace(/\n+$/, ""));
     (code === 0 ? stdout : stderr).write(printed);
     if (keepsRunning === true) await killed.promise;
+    onEnd?.();
     for (const stream of [stdout, stderr]) stream.end().resume();
     await closed;
     for (const event of ["exit", "close"]) child.emit(event, code, null);
@@ -67,6 +68,9 @@ export function createChildProcesses(output: Readonly<Record<1 | 2, Writable>>, 
       child[name] = null;
     }
     running.add(child);
+    const unref = child.unref.bind(child);
+    // A process does not wait for such a child.
+    child.unref = () => void (running.delete(child), unref());
     return child.once("close", () => running.delete(child));
   };
   return { ...childProcess, spawn };

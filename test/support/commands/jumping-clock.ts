@@ -7,6 +7,10 @@ let isInstalled = false;
 
 /** Turns of the event loop without work, after which a command can only be waiting for a timer. */
 const idleTurns = 4;
+let isActive = false;
+
+/** Tells the clock that a server of the test has received or sent something, so that the other end has work in the next turn. */
+export const noteActivity = (): void => void (isActive = true);
 
 const sleep = (milliseconds: number, value: unknown, { signal }: { signal?: AbortSignal } = {}): Promise<unknown> =>
   new Promise((resolve, reject) => {
@@ -39,7 +43,8 @@ export function jumpWhile(hasNoChildren: () => boolean): Disposable | undefined 
   const isIdle = () => hasNoChildren() && !process.getActiveResourcesInfo().some((name) => /Req|Connect/.test(name));
   const turn = (idle: number) => {
     if (idle === idleTurns) vi.advanceTimersToNextTimer();
-    next = setImmediate(turn, idle < idleTurns && isIdle() ? idle + 1 : 0);
+    next = setImmediate(turn, idle < idleTurns && !isActive && isIdle() ? idle + 1 : 0);
+    isActive = false;
   };
   let next = setImmediate(turn, 0);
   return { [Symbol.dispose]: () => clearImmediate(next) };

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { runtime } from "@pulumi/pulumi";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { installedCopy, type RunInClone, sourceCopy } from "../installed-copy.ts";
-import { fakeKubectl } from "../served-programs.ts";
+import { fakeKubectl } from "../fake-api/cluster.ts";
 
 const [runInClone, runSources] = [installedCopy(), sourceCopy()];
 const stack = {

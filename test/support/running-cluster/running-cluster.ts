@@ -4,15 +4,22 @@ import type { AddressInfo } from "node:net";
 import { onTestFinished, vi } from "vitest";
 import { ensureInstalled } from "../commands/compile.ts";
 import { useJumpingClock } from "../commands/jumping-clock.ts";
-import { serveProgram } from "../served-programs.ts";
-import { json, type Response } from "../stored-cluster.ts";
+import {
+  type ApiAnswer,
+  type ApiHandler,
+  type ApiRequest,
+  forbidden,
+  isWrite,
+  notFound,
+} from "../fake-api/requests.ts";
+import { serveApi } from "../fake-api/server.ts";
 import { callApi } from "./api-server.ts";
 import { reconcile } from "./controllers.ts";
 import { type Crashes, isReady, processOf, type PullSeconds } from "./kubelet.ts";
 import { Store } from "./store.ts";
 
 /**
- * A cluster behind the kubectl of this test, whose workloads have pods and rollouts. These take time on a jumping clock, so the commands
+ * The cluster of this test, whose workloads have pods and rollouts. These take time on a jumping clock, so the commands
  * must run in the test's process. A pod listens on its variable PORT, and answers with its variable STATUS: 200, 500 or 503.
  */
 export class RunningCluster {
@@ -21,15 +28,16 @@ export class RunningCluster {
   crashes: Crashes = ({ env }) => "CRASH" in env;
   /** @default every image is there */
   pullSeconds: PullSeconds = () => 0;
-  /** Called after each call that changes the cluster. */
+  /** Called after each request that changes the cluster. */
   onWrite: (() => void) | undefined;
-  /** The local ports that stand for those of Traefik's Service. @default it cannot be reached */
+  /** The local ports that stand for those of Traefik's pod. @default it cannot be reached */
   traefikPorts: Readonly<Record<string, number>> = {};
   /** The local ports of the servers that stand for all pods, by their answer. */
   readonly #ports = new Map<string, number>();
   #reconciledAt = 0;
 
-  static async start(): Promise<RunningCluster> {
+  /** @param serve makes its API reachable */
+  static async start(serve: (handler: ApiHandler) => Promise<unknown> = serveApi): Promise<RunningCluster> {
     const cluster = new RunningCluster();
     for (const status of [200, 500, 503]) {
       const server = createServer(({ url }, response) => response.writeHead(url === "/healthz" ? 200 : status).end());
@@ -37,7 +45,7 @@ export class RunningCluster {
       onTestFinished(() => void server.close());
       cluster.#ports.set(String(status), (server.address() as AddressInfo).port);
     }
-    await serveProgram("kubectl", "-f -", (args, input) => cluster.#kubectl(args, input));
+    await serve((request) => cluster.#respond(request));
     await ensureInstalled();
     useJumpingClock();
     return cluster;
@@ -61,29 +69,24 @@ export class RunningCluster {
     this.#reconciledAt = Date.now();
   }
 
-  #kubectl(all: readonly string[], input: string): Response {
-    // Each flag before the verb has a value.
-    const args = all.slice(all.findIndex((word, index) => index % 2 === 0 && !word.startsWith("--")));
-    const [verb = ""] = args;
+  #respond(request: ApiRequest): ApiAnswer {
     if (this.#reconciledAt !== Date.now()) this.#reconcile();
-    if (verb === "port-forward") return this.#forward(args);
-    if (verb === "config" || verb === "auth") return json({});
-    if (verb === "logs" || args.includes("--watch")) return json(undefined);
-    if (verb === "exec" || verb === "proxy") return { code: 1, text: "Error from server (Forbidden): forbidden\n" };
-    const response = callApi(this.store, args, input);
-    if (verb !== "get" && !args.includes("--dry-run=server")) {
+    if (request.verb === "portforward") return this.#forward(request);
+    if (request.verb === "exec") return forbidden(request);
+    const answer = callApi(this.store, request);
+    if (isWrite(request)) {
       this.#reconcile();
       this.onWrite?.();
     }
-    return response;
+    return answer;
   }
 
-  #forward([, , namespace, target = "", ports]: readonly string[]): Response {
-    const local = target === "service/traefik" ? this.traefikPorts[ports?.slice(1) ?? ""] : undefined;
-    if (local !== undefined) return { code: 0, text: `Forwarding from 127.0.0.1:${local} -> 1\n`, keepsRunning: true };
-    const pod = this.store.get("Pod", namespace, target.replace("pod/", ""));
-    const { PORT, STATUS = "200" } = (pod && isReady(pod) && processOf(pod)?.env) || {};
-    if (ports !== `:${PORT}`) return { code: 1, text: "error: lost connection to pod\n" };
-    return { code: 0, text: `Forwarding from 127.0.0.1:${this.#ports.get(STATUS)} -> ${PORT}\n`, keepsRunning: true };
+  #forward(request: ApiRequest): ApiAnswer {
+    const [{ namespace, name = "" }, port] = [request, request.query.get("ports") ?? ""];
+    if (name.startsWith("traefik")) return { port: this.traefikPorts[port] };
+    const pod = this.store.get("Pod", namespace, name);
+    if (pod === undefined) return notFound(request);
+    const { PORT, STATUS = "200" } = (isReady(pod) && processOf(pod)?.env) || {};
+    return { port: port === PORT ? this.#ports.get(STATUS) : undefined };
   }
 }

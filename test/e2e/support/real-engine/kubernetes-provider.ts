@@ -5,7 +5,8 @@ import { binaryPath } from "../../../../src/local/toolchain/programs.ts";
 import { isMapping, mapValues } from "../../../../src/plan/util/index.ts";
 import { runProcess } from "../../../../src/system/process.ts";
 import { decode } from "../../../../src/engine/runtime/wire-format.ts";
-import { managersOf, transferFields } from "../../../../src/engine/inventory/adopt.ts";
+import { transferFields } from "../../../../src/engine/inventory/adopt.ts";
+import { managersOf } from "../../../../src/engine/kubernetes/managed-fields.ts";
 import type { KubeObject } from "../../../../src/engine/runtime/objects.ts";
 import { diff } from "./kubernetes-diff.ts";
 

@@ -52,7 +52,7 @@ export function lossSteps(step: Step, cluster: Cluster): void {
   const awaitFailure = () => expect.poll(() => cluster.kubectl("get nodes"), patiently).toContain("NotReady");
 
   step(
-    "the leader's server loses power: writes go on, a release is deployed and rolled back, and it returns",
+    "the leader's server loses power during an up that uses it: that and other writes go on, a release is deployed and rolled back, and it returns",
     async () => {
       await cluster.ensureOn("server-2");
       // The database is on the first server.
@@ -62,8 +62,19 @@ export function lossSteps(step: Step, cluster: Cluster): void {
       expect(await cluster.member("server-2")).toMatchObject({ isLeader: true });
       const pause = await cluster.underWrites(async () => {
         await site.withOutage("site", async () => {
+          const generation = () => cluster.kubectl("get deployment web -n apps -o 'jsonpath={.metadata.generation}'");
+          const before = await generation();
+          // As after a login through that host.
+          const kubeconfig = ".quorum/prod.kubeconfig";
+          shop.write({ [kubeconfig]: shop.read(kubeconfig).replace(/(?<=server: https:\/\/)[^:]+/, lost.address) });
+          shop.edit({ "services/web/env/DEPLOYED_AT": String(Date.now()) });
+          await shop.commit();
+          const running = shop.start(up);
+          await running.until(async () => (await generation()) !== before);
+          expect(await shop.typed(`ss -Htnp state established dst ${lost.address}:6443`)).toMatch(/"(node|MainThread)/);
           await lost.powerOff();
           fixture.pointAt(...cluster.servers.filter((server) => server !== lost));
+          expect(await running.ended).toBe(0);
           await awaitFailure();
         });
         await shop.release("second");
