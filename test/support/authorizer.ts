@@ -40,7 +40,11 @@ function isAllowed(objects: readonly StoredObject[], subject: string, request: R
 }
 
 /** The answer of a cluster that refuses a request to a ServiceAccount or a group, or reviews its access; undefined if it allows the request. */
-export function refusal(cluster: StoredCluster, subject: string, request: ApiRequest): ApiAnswer | undefined {
+export function refusal(
+  cluster: Pick<StoredCluster, "objects">,
+  subject: string,
+  request: ApiRequest,
+): ApiAnswer | undefined {
   const { verb, resource, name, body } = request;
   if (verb === "review")
     return ok({

@@ -86,15 +86,7 @@ const table = {
     // These files request little CPU, and none of their services has the name of one whose alerts foreign-apps reads.
     overlap: {
       file: "foreign-apps",
-      beside: [
-        "accepted",
-        "access-and-secrets",
-        "broken-changes",
-        "conformance",
-        "handover",
-        "inline-secrets",
-        "pod-security",
-      ],
+      beside: ["accepted", "access-and-secrets", "conformance", "handover", "pod-security"],
     },
   },
   data: {

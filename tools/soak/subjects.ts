@@ -68,7 +68,6 @@ const table: Readonly<Record<string, string>> = {
 
   "apps/accepted": "src/config/schema/",
   "apps/access-and-secrets": `${admission} components/platform/{access,generated-secrets,rbac}`,
-  "apps/broken-changes": `${diagnosis} src/engine/images/`,
   "apps/charts": manifests,
   "apps/compose-data": `${composeImport} ${fills}`,
   "apps/conformance": `${admission} components/{workload,monitoring}/ src/local/toolchain/kube-score/`,
@@ -77,7 +76,6 @@ const table: Readonly<Record<string, string>> = {
   "apps/foreign-apps": `${workloads} ${jobs}`,
   "apps/framework-apps": `${composeImport} ${init} src/import/sources/`,
   "apps/handover": "src/engine/inventory/ src/plan/services/scaling",
-  "apps/inline-secrets": "src/program/{literal-secrets,mark-secrets} components/platform/secret-environment",
   "apps/job-runs": jobs,
   "apps/known-apps": "data/known-images.yaml src/plan/images/",
   "apps/manifests": `${manifests} src/import/manifests/`,
@@ -113,7 +111,6 @@ const table: Readonly<Record<string, string>> = {
   "deployment/sequences": `src/engine/rollout/ src/operations/releases/ ${plainPulumi}`,
   "deployment/state-access": `src/program/cluster/ src/operations/access/`,
   "deployment/team-releases": `${workflows} src/operations/access/`,
-  "deployment/two-repositories": "src/engine/inventory/ components/platform/stack-labels",
   "deployment/user-resources": "src/program/user-components src/engine/pulumi-cli/",
 
   "install/build-secrets": builds,
@@ -201,7 +198,7 @@ const table: Readonly<Record<string, string>> = {
   "servers/program-server": "src/program/{arguments/,host-step-args} examples/hetzner/",
   "servers/rented-servers": `${newServers} Pulumi.prod.yaml components/platform/traefik-pod`,
   "servers/three-renewals": "components/programs/hosts/",
-  "servers/two-years": `${compatibility} src/operations/{access/,control-plane/move} src/plan/security/roles`,
+  "servers/two-years": `${compatibility} src/operations/{access/,control-plane/move}`,
 
   "several-hosts/host-life": `${layouts} ${hostOperations}`,
   "several-hosts/host-loss-replace-renew": `${layouts} src/operations/control-plane/replace`,

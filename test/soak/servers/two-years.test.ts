@@ -4,10 +4,10 @@ import { Internet } from "../../e2e/support/rented/internet.ts";
 import { fromGuide, SmallShop, smallServer } from "../../e2e/support/rented/small-shop.ts";
 import { earlierArchive, packageArchive } from "../../support/package-archive.ts";
 import { move } from "../support/two-years/move.ts";
-import { eachRole } from "../support/two-years/roles.ts";
+import { revocation } from "../support/two-years/revocation.ts";
 import { updates } from "../support/two-years/updates.ts";
 
-/** A server that c05a0671 has set up gets today's logins and containerd, roles, and another address. The journey `one-server` has the rest. */
+/** A server that c05a0671 has set up gets today's logins and containerd, and another address. The journey `one-server` has the rest. */
 const [internet, server, shop] = [new Internet(), smallServer(1), new SmallShop()];
 const up = fromGuide("quorum up");
 
@@ -41,4 +41,4 @@ test("one up of this release fails no request, keeps the rows, and takes admin.c
   expect(await shop.shown(`${up} --verbose`)).toContain("nothing to change");
 });
 
-for (const part of [updates, eachRole, move]) describe(part.name, () => part({ internet, server, shop }));
+for (const part of [updates, revocation, move]) describe(part.name, () => part({ internet, server, shop }));

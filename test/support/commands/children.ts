@@ -60,7 +60,10 @@ export function createChildProcesses(output: Readonly<Record<1 | 2, Writable>>, 
     const [program = "", ...words] = file === "/bin/sh" && args.includes("proxy") ? args.slice(3) : [file, ...args];
     const served = findServed(program, options);
     const child = served ? callServed(served, words) : childProcess.spawn(file, args, { ...options, stdio });
-    if (stdio[0] === "ignore") child.stdin?.end();
+    if (stdio[0] === "ignore") {
+      child.stdin?.end();
+      child.stdin = null;
+    }
     for (const [index, name] of (["stdout", "stderr"] as const).entries()) {
       const target = targets[index + 1];
       if (target === undefined) continue;

@@ -15,8 +15,8 @@ export interface Process {
 /** Decides whether a pod's process exits with an error. Otherwise it becomes ready, or completes its Job. */
 export type Crashes = (process: Process, pod: KubeObject) => boolean;
 
-/** The seconds that the pull of an image takes. */
-export type PullSeconds = (image: string) => number;
+/** The seconds that the pull of an image takes, unless its registry lacks it. */
+export type PullSeconds = (image: string) => number | "not found";
 
 const startMilliseconds = 1000;
 const stopMilliseconds = 5000;
@@ -39,8 +39,14 @@ export function runPod(store: Store, pod: KubeObject, crashes: Crashes, pullSeco
   if (isTerminating(pod) || hasEnded(pod)) return;
   const { containers, restartPolicy = "Always" } = podSpecOf(pod);
   const last = processOf(pod);
-  if (last === undefined && isPulling(store, pod, pullSeconds)) {
-    const containerStatuses = [{ name: containers[0]?.name, state: { waiting: { reason: "ContainerCreating" } } }];
+  const { name, image = "" } = containers[0] ?? {};
+  const seconds = last === undefined ? pullSeconds(image) : 0;
+  if (seconds === "not found" || isPulling(store, pod, seconds)) {
+    const waiting =
+      seconds === "not found"
+        ? { reason: "ErrImagePull", message: `failed to resolve reference "${image}": not found` }
+        : { reason: "ContainerCreating" };
+    const containerStatuses = [{ name, image, state: { waiting } }];
     return void store.put({ ...pod, status: { phase: "Pending", containerStatuses } });
   }
   const starts = last === undefined || (crashes(last, pod) && Date.now() - last.startedAt >= backOffOf(last));
@@ -70,10 +76,10 @@ export function runPod(store: Store, pod: KubeObject, crashes: Crashes, pullSeco
 }
 
 /** Reports the start and the end of a pull as events. */
-function isPulling(store: Store, pod: KubeObject, pullSeconds: PullSeconds): boolean {
+function isPulling(store: Store, pod: KubeObject, seconds: number): boolean {
   const { name, namespace = "", uid } = pod.metadata;
   const image = podSpecOf(pod).containers[0]?.image ?? "";
-  if (pullSeconds(image) === 0) return false;
+  if (seconds === 0) return false;
   const report = (reason: string): KubeObject => {
     const metadata = { name: `${String(uid)}.${reason}`, namespace };
     const involvedObject = { kind: "Pod", name, uid };
@@ -81,7 +87,7 @@ function isPulling(store: Store, pod: KubeObject, pullSeconds: PullSeconds): boo
     const details = { message: `${reason} image "${image}"`, lastTimestamp: timestamp() };
     return store.get("Event", namespace, metadata.name) ?? store.create({ ...event, ...details });
   };
-  if (Date.now() - Date.parse(String(report("Pulling")["lastTimestamp"])) < pullSeconds(image) * 1000) return true;
+  if (Date.now() - Date.parse(String(report("Pulling")["lastTimestamp"])) < seconds * 1000) return true;
   report("Pulled");
   return false;
 }
