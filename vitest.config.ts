@@ -53,6 +53,8 @@ const withoutCluster = {
   setupFiles: ["test/support/seed.ts", "test/support/describe-processes.ts"],
   // A worker reuses its loaded modules for all of its files, which saves a quarter of the CPU time.
   isolate: false,
+  // Commands make much short-lived garbage, and V8 would compile their rarely used functions again after each full collection.
+  execArgv: ["--min-semi-space-size=64", "--max-semi-space-size=64", "--no-flush-bytecode"],
   server: { deps: { external: loadedByNode } },
   // These tests get the CPU time that the clusters leave, a tenth on a slow machine: the timeout only ends hanging tests.
   testTimeout: 1_200_000,

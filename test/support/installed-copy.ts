@@ -34,7 +34,8 @@ export function installedCopy(): RunInClone {
     if (script === undefined) return runCommand(args, { ...options, root: installedRoot });
     await ensureInstalled();
     const preload = join(import.meta.dirname, "commands/own-process.ts");
-    return runProcess(process.execPath, ["--import", preload, script, ...args], options);
+    // Node would spend a tenth of its start on collections while its heap grows.
+    return runProcess(process.execPath, ["--min-semi-space-size=32", "--import", preload, script, ...args], options);
   });
 }
 

@@ -5,7 +5,8 @@ import { type ClusterRecordFile, withRecord } from "../../src/config/record-file
 import { type ValuePath, withEncrypted } from "../../src/config/encrypted.ts";
 import { withRunner } from "../../src/config/runner.ts";
 import { createUrn, type Registration } from "../../src/engine/runtime/registration.ts";
-import { decode, encode, readRegistration } from "../../src/engine/runtime/wire-format.ts";
+import { createResponse, decode, encode, readRegistration } from "../../src/engine/runtime/wire-format.ts";
+import "./untraced-promises.ts";
 
 export interface RecordOptions {
   /** In a preview the monitor returns neither IDs nor computed outputs. @default false */
@@ -71,8 +72,7 @@ export async function record(program: () => unknown, options: RecordOptions = {}
     if (resources.has(urn)) throw new Error(`two resources have the URN ${urn}`);
     const resource = readRegistration(request, urn);
     resources.set(urn, resource);
-    const response = new resourceProto.RegisterResourceResponse();
-    response.setUrn(urn);
+    const response = createResponse(urn);
     if (!preview && resource.custom) response.setId(`id-${resource.name}`);
     const computed = preview ? {} : (options.computed?.(resource) ?? computedOutputs(resource));
     // Encoding is a tenth of a run, and most outputs are the inputs.

@@ -8,7 +8,7 @@ import type {
 import { mapValues } from "../../plan/util/index.ts";
 import { computeFix, type CliOnlyRequest, refuseOptions, unsupported } from "./cli-only.ts";
 import { asImage, imageType, createUrn, type Registration, SecretValue, unknown } from "./registration.ts";
-import { decode, encode, readRegistration } from "./wire-format.ts";
+import { createResponse, decode, encode, readRegistration } from "./wire-format.ts";
 
 /** The result of creating a resource. Missing outputs default to the inputs in `up`, and are unknown in a preview. */
 export interface Outcome {
@@ -168,8 +168,7 @@ export class DirectMonitor {
       );
     }
     this.resources.set(urn, resource);
-    const response = new resourceProto.RegisterResourceResponse();
-    response.setUrn(urn);
+    const response = createResponse(urn);
     const { providers, skip } = this.#settings;
     if (skip === undefined) this.#refuseWhatNeedsCli(request, resource);
     if (resource.type === imageType) {

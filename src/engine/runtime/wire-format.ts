@@ -1,5 +1,8 @@
 import { runtime } from "@pulumi/pulumi";
-import type { RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb.js";
+import resourceProto, {
+  type RegisterResourceRequest,
+  type RegisterResourceResponse,
+} from "@pulumi/pulumi/proto/resource_pb.js";
 import structProto from "google-protobuf/google/protobuf/struct_pb.js";
 import { type Registration, SecretValue, unknown } from "./registration.ts";
 
@@ -29,6 +32,14 @@ export function readRegistration(request: RegisterResourceRequest, urn: string):
     additionalSecretOutputs: request.getAdditionalsecretoutputsList(),
     version: request.getVersion(),
   };
+}
+
+export function createResponse(urn: string): RegisterResourceResponse {
+  const response = new resourceProto.RegisterResourceResponse();
+  response.setUrn(urn);
+  // The SDK puts each response into a debug message that nobody receives, and the default would write out all of its outputs.
+  response.toString = () => urn;
+  return response;
 }
 
 /** Decodes the wire format's envelopes into plain values, and records the paths of secrets. */

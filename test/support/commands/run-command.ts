@@ -6,10 +6,12 @@ import { join } from "node:path";
 import { Readable, Writable } from "node:stream";
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { onTestFinished } from "vitest";
+import { z } from "zod";
 import type * as CommandLine from "../../../src/cli/command-line.ts";
 import type * as CommandTable from "../../../src/cli/command-table.ts";
 import { packageRoot } from "../../../src/system/paths.ts";
 import type { ProcessResult } from "../../../src/system/process.ts";
+import "../untraced-promises.ts";
 import { createChildProcesses } from "./children.ts";
 import { ensureInstalled } from "./compile.ts";
 import { jumpWhile } from "./jumping-clock.ts";
@@ -93,6 +95,7 @@ async function run(args: readonly string[], options: CommandOptions, testEnd: Ab
   const { stackTraceLimit, prepareStackTrace } = Error as { stackTraceLimit: number; prepareStackTrace?: unknown };
   const globals = { console: new Console(own.stdout, own.stderr), requireQuorum: modules, stackResource: undefined };
   using _entered = enter(cwd, { ...process.env, ...env }, globals);
+  using _schemas = interpretSchemas();
   using _stop = addAbortListener(testEnd, () => crash.reject(new Error("the test has ended before its command")));
   using _signal = options.signal && addAbortListener(options.signal, () => own.emit("SIGINT"));
   using _jumps = jumpWhile(() => children.size === 0);
@@ -109,6 +112,13 @@ async function run(args: readonly string[], options: CommandOptions, testEnd: Ab
     process.off("unhandledRejection", onRejection);
   }
   return { code: own.exitCode, stdout: own.stdout.text(), stderr: own.stderr.text() };
+}
+
+/** Each command has new schemas and uses them a few times, which is less work than compiling a parser for each. */
+function interpretSchemas(): Disposable {
+  const { jitless = false } = z.config();
+  z.config({ jitless: true });
+  return { [Symbol.dispose]: () => void z.config({ jitless }) };
 }
 
 /** Whether a process would wait for the timer before it exits. */
