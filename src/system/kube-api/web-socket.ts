@@ -32,28 +32,30 @@ export async function openChannels(
   ]);
   if (target === undefined) return undefined;
   const socket = new WebSocket(target.url, protocol, { ...target.options, perMessageDeflate: false });
-  const opened = Promise.withResolvers<WebSocket | undefined>();
-  const giveUp = (message: string) => opened.reject(new NoResponseError(message));
+  let giveUp: (message: string) => void;
+  const opened = new Promise<WebSocket | undefined>((resolve, reject) => {
+    giveUp = (message) => reject(new NoResponseError(message));
+    socket.on("error", () => resolve(undefined));
+    socket.once("open", () => {
+      socket.pause();
+      keepAlive(socket);
+      resolve(socket);
+    });
+    socket.once("unexpected-response", (_request, body) => {
+      const response = { status: body.statusCode ?? 0, headers: body.headers, body };
+      const judge = (text: string) => {
+        const failure = failureOf(response, text, true);
+        const isFinal = isOfApiServer(response) && (response.status === 404 || response.status >= 500);
+        if (isFinal && failure instanceof ApiError) reject(failure);
+        else resolve(undefined);
+      };
+      textOf(response).then(judge, () => resolve(undefined));
+    });
+  });
   using _timeout = countdown(connectSeconds, () => giveUp(`no connection within ${connectSeconds} s`));
   using _signal = addAbortListener(signal, () => giveUp("no answer in time"));
-  socket.on("error", () => opened.resolve(undefined));
-  socket.once("open", () => {
-    socket.pause();
-    keepAlive(socket);
-    opened.resolve(socket);
-  });
-  socket.once("unexpected-response", (_request, body) => {
-    const response = { status: body.statusCode ?? 0, headers: body.headers, body };
-    const judge = (text: string) => {
-      const failure = failureOf(response, text, true);
-      const isFinal = isOfApiServer(response) && (response.status === 404 || response.status >= 500);
-      if (isFinal && failure instanceof ApiError) opened.reject(failure);
-      opened.resolve(undefined);
-    };
-    textOf(response).then(judge, () => opened.resolve(undefined));
-  });
   try {
-    return await opened.promise;
+    return await opened;
   } finally {
     if (socket.readyState !== WebSocket.OPEN) socket.terminate();
   }
