@@ -1,5 +1,3 @@
-import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { releaseAnnotation, releasedAtAnnotation } from "../../src/plan/monitoring/index.ts";
 import { listOf, mapOf, valueAt } from "../../src/plan/util/index.ts";
 import {
@@ -47,49 +45,42 @@ export const json = (value: unknown): Response => ({
   text: value === undefined ? "" : `${JSON.stringify(value)}\n`,
 });
 
-/** A cluster for whole commands: each object is a file in a directory, and is ready at once. */
+/** A cluster for whole commands, whose objects are ready at once. */
 export class StoredCluster {
-  readonly directory: string;
   /** The kinds that it has besides the built-in ones, those of its objects and those that these define. */
   readonly kinds: Kind[] = [];
+  /** By resource and key. */
+  readonly #stored = new Map<string, Map<string, StoredObject>>();
 
-  constructor(directory: string) {
-    this.directory = directory;
-  }
-
+  /** Copies, in the order of their keys. */
   get objects(): StoredObject[] {
-    return this.#read(() => true);
+    return structuredClone(inOrder(this.#all));
   }
 
-  #read(isWanted: (key: string) => boolean): StoredObject[] {
-    return readdirSync(this.directory)
-      .filter((name) => !name.startsWith(".") && isWanted(name))
-      .map((name) => JSON.parse(readFileSync(join(this.directory, name), "utf8")) as StoredObject);
+  get #all(): StoredObject[] {
+    return [...this.#stored.values()].flatMap((objects) => [...objects.values()]);
   }
 
-  /** Other calls may run at the same time, and must not read half a file. */
   put(...objects: readonly StoredObject[]): void {
-    const temporary = join(this.directory, `.${process.pid}`);
     for (const object of objects) {
-      writeFileSync(temporary, JSON.stringify(object));
-      renameSync(temporary, join(this.directory, keyOf(object)));
+      const stored = this.#stored.get(pluralOf(object.kind)) ?? new Map<string, StoredObject>();
+      stored.set(keyOf(object), JSON.parse(JSON.stringify(object)) as StoredObject);
+      this.#stored.set(pluralOf(object.kind), stored);
     }
   }
 
   /** A namespace takes its objects with it. */
   remove(...objects: readonly StoredObject[]): void {
     const namespaces = objects.flatMap(({ kind, metadata }) => (kind === "Namespace" ? metadata.name : []));
-    const contained = this.objects.filter(({ metadata }) => namespaces.includes(metadata.namespace ?? ""));
-    for (const object of [...objects, ...contained]) rmSync(join(this.directory, keyOf(object)), { force: true });
+    const contained = this.#all.filter(({ metadata }) => namespaces.includes(metadata.namespace ?? ""));
+    for (const object of [...objects, ...contained]) this.#stored.get(pluralOf(object.kind))?.delete(keyOf(object));
   }
 
   readonly respond = (request: ApiRequest): ApiAnswer => {
     const { verb, resource, name, body, dryRun } = request;
-    const stored = this.#read((key) => {
-      const [kind = "", , own] = key.split("_", 3);
-      return pluralOf(kind) === resource && (name === undefined || name.includes("_") || own === name);
-    });
-    const read = readFrom(stored, request) ?? discover(request, () => [...this.kinds, ...kindsOf(this.objects)]);
+    const ofResource = [...(this.#stored.get(resource)?.values() ?? [])];
+    const stored = inOrder(ofResource.filter(({ metadata }) => (name ?? metadata.name) === metadata.name));
+    const read = readFrom(stored, request) ?? discover(request, () => [...this.kinds, ...kindsOf(this.#all)]);
     if (read !== undefined) return read;
     if (!["create", "update", "apply", "patch", "delete"].includes(verb)) return emptyAnswer(request);
     const live = stored.find((object) => selects(request, object));
@@ -110,6 +101,8 @@ export class StoredCluster {
     return ok(written);
   };
 }
+
+const inOrder = (objects: StoredObject[]): StoredObject[] => objects.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
 
 /** The kinds of these objects, and those that they define. */
 export function kindsOf(objects: readonly StoredObject[]): Kind[] {

@@ -3,7 +3,6 @@ import { refuse } from "../../support/fake-api/requests.ts";
 import { serveApi } from "../../support/fake-api/server.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
 import { keyOf, StoredCluster, type StoredObject } from "../../support/stored-cluster.ts";
-import { temporaryDirectory } from "../../support/temporary-files.ts";
 
 vi.setConfig({ testTimeout: 240_000 });
 const runInClone = installedCopy();
@@ -36,7 +35,7 @@ const volumeOf = ({ metadata, spec }: StoredObject, storageClassName = "local-pa
 
 /** A deployed stack with the claims of a Deployment and of a StatefulSet, on retained volumes of the StorageClass of the cluster's owner. */
 async function deployShop() {
-  const cluster = new StoredCluster(temporaryDirectory());
+  const cluster = new StoredCluster();
   const ofKind = (kind: string) => cluster.objects.filter((object) => object.kind === kind);
   /** `deletions` is the number of deletions that succeed before one fails. */
   const faults = { deletions: Infinity };

@@ -8,7 +8,6 @@ import { serveApi } from "../../support/fake-api/server.ts";
 import { object } from "../../support/engine-objects.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
 import { StoredCluster } from "../../support/stored-cluster.ts";
-import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { servedPart } from "../served-part.ts";
 
 vi.setConfig({ testTimeout: 120_000 });
@@ -39,7 +38,7 @@ async function warningsOf({ created, runs = [created], firstLine, stored }: Hist
     },
     lastState: previous === undefined ? {} : { terminated: { startedAt: ago(previous) } },
   };
-  const cluster = new StoredCluster(temporaryDirectory());
+  const cluster = new StoredCluster();
   cluster.put(
     object("Pod", "web-1", {
       namespace: "apps",

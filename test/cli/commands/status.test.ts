@@ -9,7 +9,6 @@ import { serveApi } from "../../support/fake-api/server.ts";
 import { object } from "../../support/engine-objects.ts";
 import { type CommandRun, installedCopy } from "../../support/installed-copy.ts";
 import { StoredCluster, type StoredObject } from "../../support/stored-cluster.ts";
-import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { servedPart } from "../served-part.ts";
 
 vi.setConfig({ testTimeout: 120_000 });
@@ -67,7 +66,7 @@ function objectsOf(name: string, isReady: boolean): object[] {
  * adds a line such as `> exec web-1` to the command's output, at the moment when it is sent.
  */
 async function run(line: string, isStoreReady = true): Promise<CommandRun> {
-  const cluster = new StoredCluster(temporaryDirectory());
+  const cluster = new StoredCluster();
   cluster.put(...([...objectsOf("web", true), ...objectsOf("store", isStoreReady), denyAll] as StoredObject[]));
   const alerts = JSON.stringify({ data: { result: [{ metric: { alertname: "SiteDown" } }] } });
   const prometheus = createServer((_, response) => response.end(alerts));

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { runtime } from "@pulumi/pulumi";
@@ -423,7 +423,7 @@ describe("up with the Pulumi CLI", () => {
     /** Whether the cluster accepts the state's kubeconfig before the first `up`. @default true */
     kubeconfigWorks?: boolean;
     /** The Deployment apps/web after an `up`, which then fails. */
-    liveAfterFailure?: object;
+    liveAfterFailure?: KubeObject;
     /** Whether there is a prompt about losses, which is declined. @default false */
     prompts?: boolean;
     /** @default 1 */
@@ -440,6 +440,11 @@ describe("up with the Pulumi CLI", () => {
     const writes: ApiRequest[] = [];
     const { cluster, path: kubectl } = await fakeKubectl((request) => {
       if (options.kubeconfigWorks === false && !/^up /m.test(read("calls"))) return refuse("Unauthorized");
+      const failed = join(workspace.stateDir, "failed");
+      if (options.liveAfterFailure !== undefined && existsSync(failed)) {
+        rmSync(failed);
+        cluster.put(options.liveAfterFailure);
+      }
       if (isWrite(request)) writes.push(request);
       return request.dryRun && JSON.stringify(request.body).includes(rejected)
         ? refuse("Invalid", rejection)
@@ -461,7 +466,7 @@ case "$1 $2" in
   "config set") cat >secret;;
   "stack export") n=$(cat exported 2>/dev/null || echo 0); echo $((n + 1)) >exported; cat export-$n;;
   "stack output") echo '{"urls": {"app": "u"}}';;
-  "up --yes") ${options.liveAfterFailure === undefined ? "true" : `echo '${JSON.stringify(options.liveAfterFailure)}' >${cluster.directory}/.web; mv ${cluster.directory}/.web ${cluster.directory}/Deployment_apps_web; exit 255`};;
+  "up --yes") ${options.liveAfterFailure === undefined ? "true" : "touch failed; exit 255"};;
   "stack import") cp "$4" new-state;;
   "preview --stack") if [ -e preview-error ]; then cat preview-error; exit 255; fi;;
   "import --file") cp "$3" imported; ${options.importFails === true ? "echo 'error: no such provider' >&2; exit 1" : "true"};;

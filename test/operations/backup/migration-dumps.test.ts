@@ -10,6 +10,9 @@ import { migratedDatabases } from "../../../src/plan/workloads/index.ts";
 import { object } from "../../support/engine-objects.ts";
 import { shopSections } from "../../support/shop-stack.ts";
 import { JobCluster } from "../jobs/job-cluster.ts";
+import { shortenPauses } from "../../support/short-pauses.ts";
+
+beforeEach(shortenPauses);
 
 const database = { image: "mysql:9", volumes: { data: { mountPath: "/var/lib/mysql", storageGiB: 1, backup: true } } };
 const web = { image: "web", port: 8080, calls: ["db"] };

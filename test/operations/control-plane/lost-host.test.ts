@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, beforeEach, expect, test } from "vitest";
 import { valueAt } from "../../../src/plan/util/index.ts";
 import { type ApiAnswer, type ApiRequest, merged } from "../../support/fake-api/requests.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
@@ -11,6 +11,9 @@ import { json, type StoredObject } from "../../support/stored-cluster.ts";
 import { untouchedExitCode } from "../../../src/plan/platform/index.ts";
 import { FakeRegistry } from "../../support/fake-registry.ts";
 import { forAccounts } from "../access/account-answers.ts";
+import { shortenPauses } from "../../support/short-pauses.ts";
+
+beforeEach(shortenPauses);
 
 const runInClone = installedCopy();
 const registry = await FakeRegistry.start();

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -11,6 +11,7 @@ import { startDistribution } from "../../support/real-distribution.ts";
 import { type CommandRun, installedCopy } from "../../support/installed-copy.ts";
 import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 import { fakeSsh } from "../../support/served-programs.ts";
+import { keyOf } from "../../support/stored-cluster.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { releaseLabel } from "../../../src/engine/inventory/inventory.ts";
 import { staging, tenantRecord } from "../../support/tenant-files.ts";
@@ -47,12 +48,15 @@ async function newServer() {
   vi.stubEnv("XDG_CACHE_HOME", directory);
   onTestFinished(() => void vi.unstubAllEnvs());
   const server: { intercept?: ApiHandler } = {};
-  const { cluster } = await fakeKubectl((request, { directory: objects }) => {
+  const { cluster } = await fakeKubectl((request, stored) => {
     const line = lineOf(request);
     if (line === "portforward pods registry/built-images-0" && request.query.get("ports") === "5000") {
       // Each connection of a forward is a request.
       const event = "connected before the app\n";
-      if (!existsSync(join(objects, "Deployment_apps_web")) && !readFileSync(events, "utf8").endsWith(event))
+      if (
+        !stored.objects.some((object) => keyOf(object) === "Deployment_apps_web") &&
+        !readFileSync(events, "utf8").endsWith(event)
+      )
         appendFileSync(events, event);
       return { port };
     }

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { type ApiHandler, forbidden, lineOf, refuse } from "../../support/fake-api/requests.ts";
 import { fakePulumi } from "../../support/fake-program.ts";
 import { type CommandRun, installedCopy } from "../../support/installed-copy.ts";
@@ -9,6 +9,9 @@ import { broken } from "../../support/stored-cluster.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
 import { parseRelease, releaseObject } from "../../../src/operations/records/release.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
+import { shortenPauses } from "../../support/short-pauses.ts";
+
+beforeEach(shortenPauses);
 
 const runInClone = installedCopy();
 const unset = { secure: "unset" };

@@ -1,8 +1,11 @@
-import { expect, test, vi } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
 import { type ApiHandler, ok } from "../../support/fake-api/requests.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
 import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 import type { StoredObject } from "../../support/stored-cluster.ts";
+import { shortenPauses } from "../../support/short-pauses.ts";
+
+beforeEach(shortenPauses);
 
 const runInClone = installedCopy();
 

@@ -1,5 +1,4 @@
 import { StoredCluster } from "../stored-cluster.ts";
-import { temporaryDirectory } from "../temporary-files.ts";
 import { type ApiAnswer, type ApiRequest, isWrite, lineOf } from "./requests.ts";
 import { serveApi } from "./server.ts";
 
@@ -13,7 +12,7 @@ export async function fakeKubectl(
   intercept?: (request: ApiRequest, cluster: StoredCluster) => ApiAnswer | undefined | Promise<ApiAnswer | undefined>,
   program?: Parameters<typeof serveApi>[1],
 ): Promise<{ cluster: StoredCluster; writes: string[]; path: string }> {
-  const [cluster, writes] = [new StoredCluster(temporaryDirectory()), [] as string[]];
+  const [cluster, writes] = [new StoredCluster(), [] as string[]];
   const path = await serveApi(async (request) => {
     if (isWrite(request)) writes.push(lineOf(request));
     return (await intercept?.(request, cluster)) ?? cluster.respond(request);

@@ -53,7 +53,7 @@ const settings = object("ConfigMap", "settings", { namespace: "apps" });
 describe.each(routes)("over %s", (route) => {
   /** A cluster that fails the first request of each method, after that has had its effect. */
   async function failingOnce(fault: Fault) {
-    const [cluster, failed] = [new StoredCluster(temporaryDirectory()), new Set<unknown>()];
+    const [cluster, failed] = [new StoredCluster(), new Set<unknown>()];
     const gateway = (request: IncomingMessage, response: ServerResponse) => {
       const { method = "", url = "", headers } = request;
       if (failed.has(method)) return false;
@@ -116,7 +116,7 @@ describe.each(routes)("over %s", (route) => {
 });
 
 test("a write goes on with another server if the one in use falls silent", async () => {
-  const cluster = new StoredCluster(temporaryDirectory());
+  const cluster = new StoredCluster();
   const api = await tlsApi("HTTP/2", cluster.respond);
   const relayed: Socket[] = [];
   const relay = async (address: string, port: number) => {
