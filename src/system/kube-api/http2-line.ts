@@ -1,3 +1,4 @@
+import { addAbortListener } from "node:events";
 import type { ClientHttp2Session, ClientHttp2Stream } from "node:http2";
 import { PassThrough, type Readable } from "node:stream";
 import type { TLSSocket } from "node:tls";
@@ -39,7 +40,9 @@ export class Http2Line {
   send({ method, path, body, headers }: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
     if (!this.isOpen) return Promise.reject(new Fault("transient", "the connection was closed", { isUnsent: true }));
     const head = { ...headers, ":method": method, ":path": path };
-    const stream = this.#session.request(head, { signal, endStream: body === undefined });
+    const stream = this.#session.request(head, { endStream: body === undefined });
+    const listener = addAbortListener(signal, () => cancel(stream));
+    stream.once("close", () => listener[Symbol.dispose]());
     if (this.#requests++ === 0) this.#guard();
     stream.once("close", () => --this.#requests === 0 && this.#rest());
     if (body !== undefined) stream.end(body);
@@ -73,10 +76,15 @@ export class Http2Line {
   }
 }
 
+/** In a later turn: callers run while Node parses the connection's frames, and a reset at that moment corrupts the memory of Node 20. */
+function cancel(stream: ClientHttp2Stream): void {
+  if (!stream.destroyed) setImmediate(() => stream.destroy());
+}
+
 /** Node ends the stream of a lost connection as if its body were whole. */
 function bodyOf(stream: ClientHttp2Stream): Readable {
-  const body = new PassThrough().on("error", () => undefined).once("close", () => stream.destroy());
+  const body = new PassThrough().on("error", () => undefined).once("close", () => cancel(stream));
   const cutOff = (error?: Error) => body.writableEnded || body.destroy(error ?? new Error("unexpected EOF"));
   stream.once("end", () => (stream.rstCode ? cutOff() : body.end()));
-  return stream.once("error", cutOff).once("close", cutOff).pipe(body, { end: false });
+  return stream.on("error", cutOff).once("close", cutOff).pipe(body, { end: false });
 }

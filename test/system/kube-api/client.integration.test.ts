@@ -3,9 +3,11 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { existsSync, statSync } from "node:fs";
 import { createServer } from "node:http";
+import http2 from "node:http2";
 import type { AddressInfo } from "node:net";
 import { dirname } from "node:path";
 import { PassThrough } from "node:stream";
+import { setImmediate } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
@@ -217,4 +219,21 @@ test("on Windows, the proxy only serves requests that know its random path", asy
   expect(await kubectl.read("/version")).toContain("v1.37.0");
   const [[, , ...flags] = []] = starts();
   expect(flags.slice(0, 2)).toEqual(["--port=0", expect.stringMatching(/^--api-prefix=\/[0-9a-f]{32}\/$/)]);
+});
+
+test("a watch is not reset in the turn of its event, in which Node 20 would free the stream that it is parsing", async () => {
+  const events = new PassThrough({ objectMode: true });
+  const { kubectl } = await tlsApi("HTTP/2", ({ verb }) => (verb === "watch" ? { lines: events } : undefined));
+  const connect = vi.spyOn(http2, "connect");
+  await kubectl.read("/version");
+  const request = vi.spyOn(connect.mock.results[0]?.value as http2.ClientHttp2Session, "request");
+  connect.mockRestore();
+  const watch = kubectl.watch("pods", {}, new AbortController().signal);
+  events.write(JSON.stringify({ type: "ADDED", object: settings }));
+  await watch.next();
+  const stream = request.mock.results[0]?.value as http2.ClientHttp2Stream;
+  const nextTurn = setImmediate().then(() => stream.destroyed);
+  await watch.return(undefined);
+  expect(await nextTurn).toBe(false);
+  await expect.poll(() => stream.destroyed, { timeout: hangMillis }).toBe(true);
 });
