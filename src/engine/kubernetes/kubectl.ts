@@ -105,6 +105,8 @@ export class Kubectl extends KubectlClient {
         .filter(([, group]) => group.length >= listFrom)
         .map(([key, [first]]) => [key, this.#listByName(first as ObjectIdentity)]),
     );
+    // After a fault, no object of a later group is asked for, so nothing would await its list.
+    for (const listed of lists.values()) listed.catch(() => undefined);
     const found = await forEachObject(identities, async (identity) => {
       const listed = await lists.get(groupOf(identity));
       if (listed !== undefined) return listed.get(identity.name);

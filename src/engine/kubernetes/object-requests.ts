@@ -10,7 +10,7 @@ export interface Failure {
 const precedence: readonly ApiReason[] = ["Rejected", "Forbidden", "Conflict", "AlreadyExists", "BadRequest"];
 /** A stack has hundreds of objects, and an account may lack the permission for each. */
 const shownDenials = 3;
-/** More than the connection sends at once, and few enough that a cluster which is down does not get a request for each object. */
+/** As many as the connection sends at once, and few enough that a cluster which is down does not get a request for each object. */
 const atOnce = 100;
 
 /** The API server has refused the requests for some objects. */

@@ -69,6 +69,15 @@ describe("the client", () => {
     expect(requests).toHaveLength(count);
   });
 
+  test("lists that fail together are one error, also if no object of one has been asked for yet", async () => {
+    const { client } = cluster(() => Promise.reject(new Error("it is down")));
+    const many = (namespace: string) =>
+      Array.from({ length: 100 }, (_, index) => ({ ...config, namespace, name: `c${index}` }));
+    await expect(client.get([...many("a"), ...many("b")])).rejects.toThrow("it is down");
+    // An unhandled rejection would fail the run in this turn.
+    await new Promise((resolve) => setTimeout(resolve));
+  });
+
   test("never takes an empty name for all objects", async () => {
     const { client, requests } = cluster();
     await expect(client.delete("pods", { namespace: "apps", name: "" })).rejects.toThrow("not the name of an object");
