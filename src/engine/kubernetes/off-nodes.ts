@@ -1,6 +1,7 @@
 import { lowPriorityClass } from "../../plan/catalog/index.ts";
 import { list, mapOf } from "../../plan/util/index.ts";
 import { annotationsOf, podSpecOf, servingKinds, specOf, statusOf, trueCondition, hasEnded } from "./live-fields.ts";
+import { isForbidden, type Kubectl } from "./kubectl.ts";
 import { nodeVolumes } from "./local-volumes.ts";
 import { getPermitted, type KubectlReader } from "./read-objects.ts";
 import { observed } from "./readiness.ts";
@@ -28,9 +29,40 @@ export class OffNodes {
 
   /** Those of these unready objects that are not to be waited for. */
   async stranded(kubectl: KubectlReader, unready: readonly KubeObject[]): Promise<KubeObject[]> {
+    return (await this.#observe(kubectl, unready)).stranded;
+  }
+
+  /**
+   * The same for a rollout. A Deployment cannot replace its old pods while one on a node that is off takes up its surge, and Kubernetes only
+   * evicts that after five minutes, when the release has timed out. So it is deleted now, unless it has a claim, which it may still write.
+   */
+  async unblock(kubectl: Kubectl, unready: readonly KubeObject[]): Promise<KubeObject[]> {
+    const { stranded, podsOnOff } = await this.#observe(kubectl, unready);
+    const rolling = unready.filter((object) => {
+      const { replicas = 0, updatedReplicas = 0 } = statusOf(object);
+      return object.kind === "Deployment" && !stranded.includes(object) && updatedReplicas < replicas;
+    });
+    for (const pod of podsOnOff) {
+      const { name, deletionTimestamp } = pod.metadata;
+      const isBlocking = deletionTimestamp === undefined && rolling.some((workload) => selects(workload, pod));
+      if (!isBlocking || claimsOf(pod).length > 0 || this.#named.has(name)) continue;
+      this.#named.add(name);
+      this.#log(`${specOf(pod).nodeName ?? ""} is off, so its pod ${name} is replaced on another host`);
+      await kubectl.delete("pods", pod.metadata).catch((error: unknown) => {
+        if (!isForbidden(error)) throw error;
+        this.#log(`warning: this account may not delete pod ${name}, so the rollout waits for its eviction`);
+      });
+    }
+    return stranded;
+  }
+
+  async #observe(
+    kubectl: KubectlReader,
+    unready: readonly KubeObject[],
+  ): Promise<{ stranded: KubeObject[]; podsOnOff: KubeObject[] }> {
     const candidates = unready.filter(({ kind }) => servingKinds.has(kind) || kind === "APIService");
     const off = candidates.length === 0 ? [] : await this.read(kubectl);
-    if (off.length === 0) return [];
+    if (off.length === 0) return { stranded: [], podsOnOff: [] };
     const [all = [], volumes = []] = await Promise.all([
       getPermitted(kubectl, "pods"),
       getPermitted(kubectl, "persistentvolumes"),
@@ -54,7 +86,7 @@ export class OffNodes {
       return missing.length > 0 && observed(object) && isOtherwiseReady(object, missing, others);
     });
     this.#report(stranded, off);
-    return stranded;
+    return { stranded, podsOnOff: pods.filter((pod) => off.includes(specOf(pod).nodeName ?? "")) };
   }
 
   #report(stranded: readonly KubeObject[], off: readonly string[]): void {

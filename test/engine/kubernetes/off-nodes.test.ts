@@ -67,3 +67,27 @@ test("a webhook that is down blocks only the changes of its own objects", async 
   expect((await tryIssuer(live)).refusals).toEqual([]);
   await expect(tryIssuer({ ...live, spec: { email: "b" } })).rejects.toThrow("failed calling webhook");
 });
+
+test.each([
+  ["that holds up a rollout is deleted, once", {}, { replicas: 3, updatedReplicas: 1 }, 1],
+  [
+    "with a claim stays",
+    { volumes: [{ persistentVolumeClaim: { claimName: "x" } }] },
+    { replicas: 3, updatedReplicas: 1 },
+    0,
+  ],
+  ["stays if no old pod is left", {}, { replicas: 2, updatedReplicas: 2 }, 0],
+])("the pod of a node that is off %s", async (_, more, status, deletions) => {
+  const spec = { replicas: 2, selector: { matchLabels: metadata.labels } };
+  const workload: KubeObject = { apiVersion: "apps/v1", kind: "Deployment", metadata, spec, status };
+  const lost = { ...pod({ nodeName: "a", ...more }, "False"), metadata: { ...metadata, name: "web-lost" } };
+  const lists: Record<string, object[]> = { nodes, pods: [ready, lost] };
+  const deleted: unknown[] = [];
+  const kubectl = fakeClient(({ verb, resource, name }) => {
+    if (verb === "delete") deleted.push(name);
+    return items(lists[resource] ?? []);
+  });
+  const offNodes = new OffNodes(["a", "b"], () => undefined);
+  for (const _look of [1, 2]) await offNodes.unblock(kubectl, [workload]);
+  expect(deleted).toEqual(Array(deletions).fill("web-lost"));
+});
