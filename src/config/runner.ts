@@ -30,11 +30,11 @@ export function asPartial<Stack extends { readonly values: Readonly<Record<strin
 
 export const isPartial = (values: Readonly<Record<string, string>>): boolean => partialKey in values;
 
-const aheadKey = "quorum-run:ahead";
+const planKey = "quorum-run:plan";
 
-/** A stack's configuration for the preview with which an `up` begins. */
-export function asLookahead<Stack extends { readonly values: Readonly<Record<string, string>> }>(stack: Stack): Stack {
-  return { ...stack, values: { ...stack.values, [aheadKey]: "true" } };
+/** A stack's configuration for the dry run with which an `up` begins. It refuses all that the `up` would. */
+export function asPlanOfUp<Stack extends { readonly values: Readonly<Record<string, string>> }>(stack: Stack): Stack {
+  return { ...stack, values: { ...stack.values, [planKey]: "true" } };
 }
 
-export const isLookahead = (values: Readonly<Record<string, string>>): boolean => aheadKey in values;
+export const isPlanOfUp = (values: Readonly<Record<string, string>>): boolean => planKey in values;

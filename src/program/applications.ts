@@ -30,7 +30,7 @@ import type { StackContext } from "./context.ts";
 import { acceptsMetrics } from "./monitoring/traces.ts";
 import type { Platform } from "./platform.ts";
 import { ingressSplit, trafficArgs } from "./service-traffic.ts";
-import { isLookahead } from "../config/runner.ts";
+import { isPlanOfUp } from "../config/runner.ts";
 import { priorityPlatform } from "../plan/platform/index.ts";
 import { resourcesOnServer } from "./tenant.ts";
 
@@ -111,7 +111,7 @@ function createJobs(
       retainVolumes: config.storage.retain,
       priorityClassName: config.platform === "owned" ? priorityClassName("batch") : undefined,
       // A comment on a pull request only changes if the plan does.
-      showsRuns: !isCi() && !isLookahead(pulumi.runtime.allConfig()),
+      showsRuns: !isCi() && !isPlanOfUp(pulumi.runtime.allConfig()),
       keepsStoppedPods: defaultsOf(config.edition).keepsStoppedPods,
     },
     { provider },

@@ -16,7 +16,7 @@ import { isMeshed } from "../plan/catalog/index.ts";
 import { readObject, type StackCluster, withCluster } from "./cluster/cluster-reads.ts";
 import type { StackContext } from "./context.ts";
 import { prometheusEndpoint, queryPrometheus } from "./cluster/prometheus-query.ts";
-import { awaitedCluster } from "./known-value.ts";
+import { deployedCluster } from "./known-value.ts";
 
 /**
  * Evaluates the next step of each canary. Only in `up`, with both engines, as a preview changes nothing and a render has no cluster.
@@ -26,8 +26,8 @@ import { awaitedCluster } from "./known-value.ts";
 export async function analyzeCanaries(context: StackContext): Promise<void> {
   const { config, access } = context;
   const canaries = isMeshed(config.mesh) ? analyzedCanaries(config.services) : [];
-  if (config.offline || pulumi.runtime.isDryRun() || canaries.length === 0) return;
-  const cluster = await awaitedCluster(access);
+  const cluster = config.offline || canaries.length === 0 ? undefined : await deployedCluster(access);
+  if (cluster === undefined) return;
   for (const canary of canaries) await analyzeStep(canary, config, cluster);
 }
 

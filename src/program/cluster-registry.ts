@@ -4,7 +4,7 @@ import { partPriorityClass } from "../plan/catalog/index.ts";
 import { clusterRegistry, clusterRegistryAddress, usesClusterRegistry } from "../plan/images/index.ts";
 import { readObject, withCluster } from "./cluster/cluster-reads.ts";
 import type { StackContext } from "./context.ts";
-import { knownCluster } from "./known-value.ts";
+import { isPreview, knownCluster } from "./known-value.ts";
 import type { Platform } from "./platform.ts";
 import { isPulumiEngine } from "./supervisor.ts";
 
@@ -42,7 +42,7 @@ async function readClaimId({ config, access }: StackContext): Promise<string> {
   const claim = await withCluster(cluster, (kubectl) =>
     readObject<{ metadata: { uid: string } }>(kubectl, identity, config.namespaces.registry),
   ).catch((error: unknown): undefined => {
-    if (!pulumi.runtime.isDryRun()) throw error;
+    if (!isPreview()) throw error;
   });
   return claim?.metadata.uid ?? "";
 }

@@ -18,7 +18,7 @@ import type { KubectlClient } from "../system/kubectl.ts";
 import { readAll, readKinds, readObject, withCluster } from "./cluster/cluster-reads.ts";
 import type { StackContext } from "./context.ts";
 import { istiodSettings } from "./cluster/read-istio.ts";
-import { awaitedCluster } from "./known-value.ts";
+import { deployedCluster } from "./known-value.ts";
 import { advise } from "./advise.ts";
 
 /**
@@ -29,8 +29,8 @@ import { advise } from "./advise.ts";
  */
 export async function checkExistingMesh({ config, access }: StackContext): Promise<void> {
   const needed = neededKinds(config);
-  if (config.offline || pulumi.runtime.isDryRun() || needed.length === 0) return;
-  const cluster = await awaitedCluster(access);
+  const cluster = config.offline || needed.length === 0 ? undefined : await deployedCluster(access);
+  if (cluster === undefined) return;
   const found = await withCluster(cluster, (kubectl) => findMesh(kubectl, config));
   advise(existingMeshWarnings(config, found, dumpsInMesh(config)));
   const problems = existingMeshProblems(config, found);

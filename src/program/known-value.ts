@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { isPlanOfUp } from "../config/runner.ts";
 import type { StackCluster } from "./cluster/cluster-reads.ts";
 import type { StackContext } from "./context.ts";
 
@@ -14,7 +15,16 @@ export function knownCluster({ kubeconfig, context }: StackContext["access"]): P
   return knownValue(pulumi.output({ kubeconfig, context }));
 }
 
-/** The same during `up`, where every value resolves or the run fails. */
+/** Whether no deployment follows this run of the program, so that it need not refuse what only stops one. */
+export const isPreview = (): boolean => pulumi.runtime.isDryRun() && !isPlanOfUp(pulumi.runtime.allConfig());
+
+/** The cluster that a deployment must check first. Undefined in a preview, and in the plan of an `up` that has yet to create it. */
+export async function deployedCluster(access: StackContext["access"]): Promise<StackCluster | undefined> {
+  if (isPreview()) return undefined;
+  return pulumi.runtime.isDryRun() ? knownCluster(access) : awaitedCluster(access);
+}
+
+/** The cluster during `up`, where every value resolves or the run fails. */
 export function awaitedCluster({ kubeconfig, context }: StackContext["access"]): Promise<StackCluster> {
   return new Promise((resolve) => void pulumi.output({ kubeconfig, context }).apply(resolve));
 }

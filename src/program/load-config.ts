@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import { isPreview } from "./known-value.ts";
 import type { ManifestSources } from "../plan/calls/index.ts";
 import type {
   ExistingControlPlaneArgs,
@@ -76,7 +77,7 @@ export function loadConfig(found?: DetectedCluster): StackConfig {
   const { raw, secretSections, encrypted } = stored;
   const offline = isOffline(pulumi.runtime.allConfig());
   const cluster = recordOf(pulumi.runtime.allConfig());
-  const options = { secretSections, encrypted, complete: !pulumi.runtime.isDryRun() && !isMocked(), cluster, found };
+  const options = { secretSections, encrypted, complete: !isPreview() && !isMocked(), cluster, found };
   // Pulumi's own commands print the error unchanged.
   const parsed = withLineNumbers(() => parseConfig(raw, options));
   // A render must be the same on every machine.
@@ -185,7 +186,7 @@ function sshKey({
     return { privateKey, keyIsPersonal: !isInState };
   }
   // A preview or a render uses no key, and the key of local hosts does not exist before they do.
-  if (pulumi.runtime.isDryRun()) return { privateKey: pulumi.secret(`unset:${key}`), keyIsMissing: true };
+  if (isPreview()) return { privateKey: pulumi.secret(`unset:${key}`), keyIsMissing: true };
   const fix = local ? "run `npx quorum local start`" : "set it to a private key that the hosts accept";
   throw new Error(`${key} is "${ssh.privateKeyFile ?? ""}", but there is no such file; ${fix}`);
 }

@@ -6,6 +6,12 @@ export class Interrupted extends Error {
   }
 }
 
+/** For an error that is reported later. @throws an interruption, which ends the command at once */
+export function asFailure(error: unknown): Error {
+  if (!(error instanceof Error) || error instanceof Interrupted) throw error;
+  return error;
+}
+
 /** An error with a specific exit code. */
 export class ExitError extends Error {
   readonly code: number;

@@ -20,12 +20,34 @@ interface Holder {
  * @throws with the process that holds the lock
  */
 export function takeLock(workspace: Workspace, stack: string): Disposable {
-  mkdirSync(workspace.stateDir, { recursive: true });
-  const taken = tryLock(join(workspace.stateDir, `${stack}.lock`));
+  const taken = tryStackLock(workspace, stack);
   if (typeof taken === "function") return { [Symbol.dispose]: taken };
-  throw new Error(
-    `another run of stack ${stack} is in progress (process ${taken.pid}, since ${taken.since}); wait until it ends, or stop it`,
-  );
+  throw new Error(`${inProgress(stack, taken)}; wait until it ends, or end it with kill ${taken.pid}`);
+}
+
+/** The same, but it first waits up to this many seconds for the other run, and says so. */
+export async function awaitLock(
+  workspace: Workspace,
+  stack: string,
+  seconds: number,
+  log: (line: string) => void,
+): Promise<Disposable> {
+  let awaited: number | undefined;
+  for (const ends = performance.now() + seconds * 1000; performance.now() < ends; await pause(200)) {
+    const taken = tryStackLock(workspace, stack);
+    if (typeof taken === "function") return { [Symbol.dispose]: taken };
+    if (taken.pid !== awaited) log(`${inProgress(stack, taken)}; waiting up to ${seconds} s for it`);
+    awaited = taken.pid;
+  }
+  return takeLock(workspace, stack);
+}
+
+const inProgress = (stack: string, { pid, since }: Holder): string =>
+  `another run of stack ${stack} is in progress (process ${pid}, since ${since})`;
+
+function tryStackLock({ stateDir }: Workspace, stack: string): ReturnType<typeof tryLock> {
+  mkdirSync(stateDir, { recursive: true });
+  return tryLock(join(stateDir, `${stack}.lock`));
 }
 
 /** Runs `work` under a machine-wide lock; other processes wait without a timeout. */
@@ -55,7 +77,12 @@ function tryLock(file: string): (() => void) | Holder {
     if (readHolder(file) === "dead") rmSync(file, { force: true });
     removing();
   }
-  return () => rmSync(file, { force: true });
+  let isHeld = true;
+  // After the first call, the file may be another process's.
+  return () => {
+    if (isHeld) rmSync(file, { force: true });
+    isHeld = false;
+  };
 }
 
 /** Creates a file that others never see without its content. @returns false if it exists */
@@ -139,6 +166,9 @@ export function processStartTime(pid: number): string | undefined {
   const fields = stat?.slice(stat.lastIndexOf(")") + 2).split(" ") ?? [];
   return /^[ZX]$/.test(fields[0] ?? "") ? undefined : fields[19];
 }
+
+/** Who runs this command, as records name them: in CI, the person who has started it. */
+export const personName = (): string => process.env["GITHUB_ACTOR"] ?? process.env["GITLAB_USER_LOGIN"] ?? userName();
 
 export function userName(): string {
   // A container's user may have a UID but no name.

@@ -1,6 +1,6 @@
 import { afterAll, expect, it, vi } from "vitest";
 import type { Run } from "../../src/operations/stack/run.ts";
-import { fillLocalRegistry } from "../../src/operations/deploy/steps.ts";
+import { fillLocalRegistry } from "../../src/operations/deploy/open-stack.ts";
 import { parseConfig } from "../../src/config/parse.ts";
 import { writeUnavailable } from "../../src/engine/stack-file/unavailable.ts";
 import { ensureImages } from "../../src/local/local-images.ts";

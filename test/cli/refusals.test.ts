@@ -40,13 +40,16 @@ interface Refusal {
   readonly arrange?: (cluster: StoredCluster) => void;
   readonly intercept?: ApiHandler;
   readonly says: string;
+  /** Why plain `pulumi up` cannot show it here. */
+  readonly needsQuorum?: string;
 }
 
-/** test/soak/deployment/one-deployment.test.ts has the same refusals for plain `pulumi up`, on a real cluster. */
+/** test/soak/deployment/one-deployment.test.ts has the same refusals on a real cluster. */
 const refusals: readonly Refusal[] = [
   ...[3, 4].map((edition) => ({
     of: `a violation of the policy in edition ${edition}`,
     change: { edition, policy: null },
+    ...(edition === 3 && { needsQuorum: "it only warns in that edition" }),
     says: "stack prod violates the policy, so nothing was changed",
   })),
   {
@@ -81,6 +84,7 @@ const refusals: readonly Refusal[] = [
   },
   {
     of: "another run's Lease",
+    needsQuorum: "it has no --timeout, and would wait for five minutes",
     arrange: (cluster) => {
       const now = new Date().toISOString();
       const spec = { holderIdentity: "a colleague", leaseDurationSeconds: 3600, acquireTime: now, renewTime: now };
@@ -88,7 +92,7 @@ const refusals: readonly Refusal[] = [
         object("Lease", "quorum-prod", { apiVersion: "coordination.k8s.io/v1", namespace: "quorum-system", spec }),
       );
     },
-    says: "stack prod is being changed by another run (a colleague, since ",
+    says: "stack prod is being changed by a colleague (since ",
   },
   {
     of: "a mistake in the stack file",
@@ -116,27 +120,34 @@ function up(engine: string, change: unknown): Promise<CommandRun> {
     "app/Dockerfile": "FROM scratch\nUSER 10001\n",
   };
   const login = { PULUMI_BACKEND_URL: `file://${temporaryDirectory()}`, PULUMI_CONFIG_PASSPHRASE: "test" };
-  return runInClone(`up --stack prod --engine ${engine}`, files, engine === "cli" ? login : {});
+  if (engine === "plain")
+    return runInClone("up prod", files, {}, join(import.meta.dirname, "../program/fixtures/plain-pulumi.ts"));
+  return runInClone(`up --stack prod --engine ${engine} --timeout 2`, files, engine === "cli" ? login : {});
 }
 
 /** The cluster after the first deployment, which runs only once. */
 let deployed: readonly StoredObject[] | undefined;
 
-describe.each(["direct", "cli"])("up with the engine %s", (engine) => {
-  test.each(refusals)("refuses $of, and changes nothing", async ({ change = {}, arrange, intercept, says }) => {
-    const { cluster } = await fakeKubectl(intercept);
-    if (deployed === undefined) expect((await up("direct", {})).text).toContain("release 1 is deployed");
-    cluster.put(...(deployed ??= cluster.objects));
-    const started = join(temporaryDirectory(), "started");
-    fakePulumi({ up: `touch ${started}` });
-    arrange?.(cluster);
-    const apps = (): StoredObject[] => cluster.objects.filter(({ metadata }) => metadata.namespace === "apps");
-    const before = apps();
-    // The harmless change beside the refused one shows whether the run has begun to apply objects.
-    const { code, text } = await up(engine, merge(change, { services: { db: { env: { MODE: "refused" } } } }));
-    expect(text).toContain(says);
-    expect(code).not.toBe(0);
-    expect(apps()).toEqual(before);
-    expect(existsSync(started)).toBe(false);
-  });
+describe.each(["direct", "cli", "plain"])("up with the engine %s", (engine) => {
+  test.each(refusals.filter(({ needsQuorum }) => engine !== "plain" || needsQuorum === undefined))(
+    "refuses $of, and changes nothing",
+    async ({ change = {}, arrange, intercept, says }) => {
+      const { cluster, writes } = await fakeKubectl(intercept);
+      if (deployed === undefined) expect((await up("direct", {})).text).toContain("release 1 is deployed");
+      cluster.put(...(deployed ??= cluster.objects));
+      const started = join(temporaryDirectory(), "started");
+      fakePulumi({ up: `touch ${started}` });
+      arrange?.(cluster);
+      const apps = (): StoredObject[] => cluster.objects.filter(({ metadata }) => metadata.namespace === "apps");
+      const before = apps();
+      writes.length = 0;
+      // The harmless change beside the refused one shows whether the run has begun to apply objects.
+      const { code, text } = await up(engine, merge(change, { services: { db: { env: { MODE: "refused" } } } }));
+      expect(text).toContain(says);
+      expect(code).not.toBe(0);
+      expect(apps()).toEqual(before);
+      expect(writes.filter((line) => engine === "direct" || !line.includes(" leases "))).toEqual([]);
+      expect(existsSync(started)).toBe(false);
+    },
+  );
 });

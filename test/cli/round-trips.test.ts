@@ -33,8 +33,8 @@ async function farCluster() {
     api.resolve(await tlsApi("HTTP/2", delayed, { user: { exec: { apiVersion, command, interactiveMode: "Never" } } }));
   });
   const { settings, seen } = await api.promise;
-  const run = async (line: string, services: number) => {
-    const service = { image, port: 8080, replicas: 1, env: { PORT: "8080" } };
+  const run = async (line: string, services: number, V = "1") => {
+    const service = { image, port: 8080, replicas: 1, env: { PORT: "8080", V } };
     const stack = {
       ...{ edition: 5, platform: "shared", controlPlane: { mode: "existing", ...settings.access } },
       services: Object.fromEntries(Array.from({ length: services }, (_, index) => [`web-${index}`, service])),
@@ -60,7 +60,20 @@ test.each([1, 10])(
     const [unchanged, status] = [await run("up", services), await run("status", services)];
     expect(unchanged.text).toContain("nothing to change");
     for (const each of [first, unchanged, status]) expect(each).toMatchObject({ started: "login\n", connections: 1 });
-    expect(unchanged.trips, unchanged.trips.join("\n")).toHaveLength(15);
+    expect(unchanged.trips, unchanged.trips.join("\n")).toHaveLength(11);
     expect(status.trips, status.trips.join("\n")).toHaveLength(4);
   },
 );
+
+test("a changed variable and its rollback have few round trips", async () => {
+  const { cluster, run } = await farCluster();
+  await run("up", 1);
+  for (const [line, count] of [
+    ["up", 27],
+    ["rollback", 28],
+  ] as const) {
+    cluster.settle();
+    const { trips } = await run(line, 1, "2");
+    expect(trips, trips.map((trip) => trip.slice(0, 4).join()).join("\n")).toHaveLength(count);
+  }
+});

@@ -107,11 +107,12 @@ describe("invalid input fails with one clear message", () => {
     }
   });
 
-  test("two concurrent runs: one is rejected and names the other, which succeeds", async () => {
+  test("two concurrent runs: one waits for the other, and both succeed", async () => {
     const both = await Promise.all([quorum(["up"]), quorum(["up"])]);
-    const failed = both.filter(({ code }) => code !== 0);
-    expect(failed).toHaveLength(1);
-    for (const ended of failed) expect(refusal(ended)).toMatch(/another run of stack dev/);
+    expect(both.map(({ code }) => code)).toEqual([0, 0]);
+    expect(
+      both.filter(({ stdout }) => /another run of stack dev is in progress .*; waiting/.test(stdout)),
+    ).toHaveLength(1);
   });
 
   test("a full disk while building", async () => {

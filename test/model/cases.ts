@@ -21,3 +21,13 @@ export const regressions: Readonly<Record<string, string>> = {
     "secret mistyped !record; up db.v=1 web.mount=/storage !rollout; recover",
   "a secret that the automatic rollback cannot restore": "secret mistyped !rollout; up db.v=1; recover",
 };
+
+/** Incidents that only the fake world can cause. */
+export const withFakeFaults: Readonly<Record<string, string>> = {
+  "a hotfix while a new secret is on its way": "up web.v=2; secret second <80",
+  "a rollback while a deployment is on its way": "up web.v=2; rollback; up web.v=3 <80",
+  "a hotfix while a rollback is on its way": "up web.v=2; up web.v=3; rollback <80",
+  "a good release whose connection drops": "up web.v=2 ~rollout; secret second",
+  "a bad release whose connection drops": "up web.fault=crash ~rollout",
+  "a migration whose connection drops": "up web.v=2 migrate.v=1 ~change",
+};

@@ -68,6 +68,15 @@ export const step: Text = weighted(
   [2, joined("older ", fc.oneof(anyOf("up"), rollback, secret))],
 );
 
+const command = weighted([3, joined("up ", changes, fault)], [1, "up"], [2, rollback], [3, secret]);
+
+/** The same with what only the fake world can do: a connection that drops and returns, and two runs at once. */
+export const fakeStep: Text = weighted(
+  [8, step],
+  [1, joined(command, " ~", anyOf(...Object.keys(moments)))],
+  [2, joined(command, "; ", command, " <", fc.integer({ min: 1, max: 80 }).map(String))],
+);
+
 /** Sequences for a real cluster, where shrinking would take too long. */
 export function drawSequences(count: number, seed: number): string[] {
   const sequence = fc.tuple(opening, fc.array(step, { minLength: 2, maxLength: 3 }), fc.constant("recover"));

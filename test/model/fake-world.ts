@@ -1,13 +1,16 @@
 import { hash } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { vi } from "vitest";
 import { specOf } from "../../src/engine/kubernetes/live-fields.ts";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { listOf, mapOf, valueAt } from "../../src/plan/util/index.ts";
 import { installedRoot } from "../support/commands/modules.ts";
 import { runCommand } from "../support/commands/run-command.ts";
+import { type ApiAnswer, type ApiRequest, isWrite } from "../support/fake-api/requests.ts";
 import { cloneVariables, projectText, stackText } from "../support/installed-copy.ts";
+import { callApi } from "../support/running-cluster/api-server.ts";
 import { isReady, processOf } from "../support/running-cluster/kubelet.ts";
 import { RunningCluster } from "../support/running-cluster/running-cluster.ts";
 import { Store } from "../support/running-cluster/store.ts";
@@ -26,6 +29,12 @@ const sections = {
   controlPlane: { mode: "existing", context: "fake" },
   monitoring: { prometheus: { enabled: false } },
 };
+/** What `kubectl proxy` answers without a connection. */
+export const lostConnection: ApiAnswer = {
+  code: 500,
+  body: "dial tcp 192.0.2.1:6443: i/o timeout",
+  headers: { "audit-id": undefined },
+};
 const imageOf = (version: string): string => `127.0.0.1:1/app:${version}@sha256:${hash("sha256", version)}`;
 
 /** The world of the running test, in its own process. Git is simulated too, to save its processes. */
@@ -38,6 +47,7 @@ export class FakeWorld implements World {
   #head = 0;
   #written: Files = {};
   #poisoned: readonly unknown[] = [];
+  #beforeLastRun: Store | undefined;
 
   private constructor(cluster: RunningCluster) {
     this.cluster = cluster;
@@ -54,10 +64,10 @@ export class FakeWorld implements World {
   /** @returns a function that gives the present state to a world */
   save(): (world: FakeWorld) => void {
     const [store, now] = [new Store(this.cluster.store), Date.now()];
-    const state = [this.#commits, this.#head, this.#poisoned] as const;
+    const state = [this.#commits, this.#head, this.#poisoned, this.#beforeLastRun] as const;
     return (world) => {
       world.cluster.store = new Store(store);
-      [world.#commits, world.#head, world.#poisoned] = state;
+      [world.#commits, world.#head, world.#poisoned, world.#beforeLastRun] = state;
       vi.setSystemTime(now);
     };
   }
@@ -72,15 +82,45 @@ export class FakeWorld implements World {
     return Promise.resolve();
   }
 
-  async run(line: string, { input, interruptsAt }: RunOptions = {}): Promise<Result> {
+  async run(line: string, given: RunOptions & Partial<Pick<RunningCluster, "intercept">> = {}): Promise<Result> {
+    const { input, interruptsAt, dropsAt, overtakenAfter, intercept } = given;
     const [cwd, files, interruption] = [this.#root, this.#commits[this.#head] ?? {}, new AbortController()];
     for (const [name, text] of Object.entries(files))
       if (this.#written[name] !== text) writeFileSync(join(cwd, name), text);
     this.#written = files;
-    this.cluster.onWrite = () => interruptsAt?.(this.#objects()) === true && interruption.abort();
+    let returnsAt: number | undefined;
+    this.cluster.onWrite = () => {
+      if (interruptsAt?.(this.#objects()) === true) interruption.abort();
+      if (dropsAt?.(this.#objects()) === true) returnsAt ??= Date.now() + 90_000;
+    };
+    const overtaking = this.#overtake(overtakenAfter);
+    if (line !== "status") this.#beforeLastRun = new Store(overtaking.present);
+    this.cluster.intercept = (request) => {
+      overtaking.before(request);
+      return Date.now() < (returnsAt ?? 0) ? lostConnection : intercept?.(request);
+    };
     const options = { root: installedRoot, cwd, env: cloneVariables(cwd), input, signal: interruption.signal };
     const { code, stdout, stderr } = await runCommand([...line.split(" "), "--stack", "qa"], options);
+    this.cluster.store = overtaking.present;
     return { code, text: stdout + stderr };
+  }
+
+  /** Shows a command the cluster as it was before the previous one, for this many requests. */
+  #overtake(requests: number | undefined): { present: Store; before: (request: ApiRequest) => void } {
+    const present = this.cluster.store;
+    if (requests !== undefined) this.cluster.store = new Store(this.#beforeLastRun ?? present);
+    let left = requests ?? 0;
+    const before = (request: ApiRequest) => {
+      if (this.cluster.store === present) return;
+      // `secret set` stores its value without the Lease, which a run that has not touched the store does not notice.
+      const [seen, now] = [this.cluster.store, present].map((store) =>
+        store.get("Secret", "apps", "quorum-secrets-qa"),
+      );
+      const isOfStore = request.name === "quorum-secrets-qa" && isDeepStrictEqual(seen, now);
+      if (left-- <= 0 || (isWrite(request) && !isOfStore)) this.cluster.store = present;
+      else if (isWrite(request)) callApi(present, request);
+    };
+    return { present, before };
   }
 
   settle(): Promise<void> {

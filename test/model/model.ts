@@ -49,7 +49,7 @@ export interface Outcome {
   readonly before: Model;
   readonly after: Model;
   /** Undefined if a service has broken by itself. */
-  readonly run?: (Command & Result & { readonly isInterrupted: boolean }) | undefined;
+  readonly run?: (Command & Result & { readonly isInterrupted: boolean; readonly isOvertaken: boolean }) | undefined;
   /** What the command was to deploy: the checkout, or an earlier release. */
   readonly wish?: Release | undefined;
   /** The settings that the cluster's objects have now. */

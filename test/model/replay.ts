@@ -41,7 +41,7 @@ export class Checkpoint {
    */
   async shrink(world: FakeWorld, failure: unknown): Promise<unknown> {
     let shortest = failure;
-    for (const part of [/[^;]+; /g, / (\S+=[^ ;]*|!\w+)/g])
+    for (const part of [/[^;]+; /g, / (\S+=[^ ;]*|[!~<]\w+)/g])
       for (let kept = 0; shortest instanceof BrokenRule;) {
         const { sequence } = shortest;
         const dropped = [...sequence.matchAll(part)].at(-1 - kept);

@@ -83,6 +83,12 @@ const rules: Readonly<Record<string, (outcome: Outcome) => Problems>> = {
     else if (run.line.startsWith("rollback")) yield* otherObjects(outcome, wish, exceptionsIn(run.text));
   },
 
+  *"a deployment never undoes a rollback that has happened since it began"({ before, after, run }) {
+    const wasRolledBack = before.last?.line.startsWith("rollback") === true && before.last.code === 0;
+    if (run?.isOvertaken === true && run.line === "up" && wasRolledBack && before.transcript.at(-1)?.text !== "")
+      yield* differences(before.objects, after.objects).map(describeDifference);
+  },
+
   *"no claim and no stored secret is lost"({ before, after }) {
     for (const { kind, metadata } of before.objects)
       if (
@@ -230,11 +236,21 @@ export const isMixed = ({ releases, served, objects }: Model): boolean =>
 
 /**
  * Whether a run has changed nothing, as it has no release to restore, a new secret would undo a part of a release, its clone is behind, or
- * it would give up a claim, or give one an impossible size.
+ * it would give up a claim, or give one an impossible size, or another run has changed what it means.
  */
 function isRightlyRefused(outcome: Outcome): boolean {
   const { before, after, run, wish, settings } = outcome;
   if (differences(before.objects, after.objects).length > 0) return false;
+  const previous = before.last?.line ?? "";
+  if (run?.isOvertaken === true && run.text.includes("since this run began"))
+    return run.line === "rollback" || previous.startsWith("rollback");
+  // It was refused before its Lease, for the stack as it was then.
+  if (
+    run?.isOvertaken === true &&
+    !run.text.includes("planned again") &&
+    /no deployed release before|has the same images|has no release|was not deployed|no pod was replaced/.test(run.text)
+  )
+    return true;
   if (run?.line === "rollback")
     return !before.releases.has(before.deployed + 1) && /no deployed release before|has the same images/.test(run.text);
   if (run?.line.startsWith("rollback") === true) return wish?.objects === undefined;

@@ -8,6 +8,8 @@
 //   recover                            runs the one command that must lead back to a release that serves, unless one does
 //   older up                           runs a step in a clone that lacks the latest commit
 //   up web.v=2 !rollout                interrupts a step at one of the `moments`
+//   up web.v=2 ~rollout                drops its connection there, for 90 s
+//   secret second <12                  has begun before the previous step, which ran between its 12th and 13th request
 import { isDeepStrictEqual } from "node:util";
 import { templateOf } from "../../src/engine/kubernetes/live-fields.ts";
 import { isReady } from "../support/running-cluster/kubelet.ts";
@@ -88,7 +90,7 @@ async function act(
   model: Model,
   step: string,
 ): Promise<(Partial<Model> & Pick<Outcome, "run">) | undefined> {
-  const [, older, line = "", moment] = /^(older )?(.*?)(?: !(\w+))?$/.exec(step) ?? [];
+  const [, older, line = "", mark, moment] = /^(older )?(.*?)(?: ([!~<])(\w+))?$/.exec(step) ?? [];
   const [verb = "", ...words] = line.split(" ");
   const [name = ""] = words;
   if (verb === "break") {
@@ -103,13 +105,19 @@ async function act(
   const changes = words.filter((word) => word.includes("="));
   const added = changes.length === 0 ? [] : [edit(model.commits.at(-1) ?? {}, changes)];
   for (const settings of added) await commitApp(world, settings);
-  const isDue = moment === undefined ? undefined : moments[moment as keyof typeof moments](model.objects);
+  const overtakenAfter = mark === "<" ? Number(moment) : undefined;
+  const isDue =
+    moment === undefined || mark === "<" ? undefined : moments[moment as keyof typeof moments](model.objects);
   let isInterrupted = false;
-  const interruptsAt = isDue && ((objects: Objects) => (isInterrupted ||= isDue(objects)));
+  const interruptsAt = isDue && mark === "!" ? (objects: Objects) => (isInterrupted ||= isDue(objects)) : undefined;
+  const dropsAt = mark === "~" ? isDue : undefined;
   if (isOlder) await world.checkOut(1);
-  const result = await world.run(command.line, { input: command.input, interruptsAt });
+  const result = await world.run(command.line, { input: command.input, interruptsAt, dropsAt, overtakenAfter });
   if (isOlder) await world.checkOut(0);
-  return { commits: [...model.commits, ...added], run: { ...command, ...result, isOlder, isInterrupted } };
+  return {
+    commits: [...model.commits, ...added],
+    run: { ...command, ...result, isOlder, isInterrupted, isOvertaken: mark === "<" },
+  };
 }
 
 function commandOf(model: Model, verb: string, words: readonly string[]): Command | undefined {

@@ -4,8 +4,8 @@
 //   QUORUM_SEQUENCE='up web.v=2; rollback' npm test -- test/model  runs only this one, and prints its output
 import fc from "fast-check";
 import { test } from "vitest";
-import { cases, regressions } from "./cases.ts";
-import { opening, step } from "./draw.ts";
+import { cases, regressions, withFakeFaults } from "./cases.ts";
+import { fakeStep, opening } from "./draw.ts";
 import { FakeWorld } from "./fake-world.ts";
 import { Checkpoint, replay } from "./replay.ts";
 import { stepsOf } from "./sequence.ts";
@@ -38,12 +38,12 @@ class Step implements fc.AsyncCommand<{ at: Checkpoint }, FakeWorld> {
 
 const commandOf = (text: fc.Arbitrary<string>) => text.map((drawn) => new Step(drawn));
 const steps = (first: fc.Arbitrary<string>, maxCommands: number) =>
-  fc.tuple(commandOf(first), fc.commands([commandOf(step)], { maxCommands, size: "max" }));
+  fc.tuple(commandOf(first), fc.commands([commandOf(fakeStep)], { maxCommands, size: "max" }));
 
 async function checkGroup(number: number): Promise<void> {
   const world = await FakeWorld.start();
   const start = await Checkpoint.first(world);
-  const endings = fc.infiniteStream(steps(step, 1));
+  const endings = fc.infiniteStream(steps(fakeStep, 1));
   const property = fc.asyncProperty(steps(opening, 4), endings, async (beginning, all) => {
     // Sequences that only differ in impossible steps count as one.
     const ends = new Set<Checkpoint>();
@@ -60,7 +60,7 @@ async function checkGroup(number: number): Promise<void> {
 }
 
 if (given === undefined) {
-  test.each(Object.entries({ ...cases, ...regressions }))(
+  test.each(Object.entries({ ...cases, ...regressions, ...withFakeFaults }))(
     "%s",
     async (_name, sequence) => void (await replay(await FakeWorld.start(), sequence)),
   );

@@ -11,6 +11,10 @@ export interface RunOptions {
   readonly input?: string | undefined;
   /** Gets the world's `objects` as often as possible while the command runs, which gets SIGINT once this returns true. */
   readonly interruptsAt?: ((objects: readonly KubeObject[]) => boolean) | undefined;
+  /** The same for a connection that drops for 90 s. Only the fake world has this option, and the next. */
+  readonly dropsAt?: ((objects: readonly KubeObject[]) => boolean) | undefined;
+  /** The command has begun before the previous one, which ran whole after this many of its requests, or else before it writes an object. */
+  readonly overtakenAfter?: number | undefined;
 }
 
 /** A Git checkout of one stack, and its cluster, which is fake or real. The stack is not deployed at first. */

@@ -44,7 +44,7 @@ test("records releases without their secrets, and refuses a lost volume before a
   expect(recorded).toContain('"env":{"V":"good","NOTE":{"secure":"unset"}}');
 
   expect(await pulumi("up staging", version("rejected-by-provider"))).toMatchObject(
-    fails("release 2 failed; no service has a ready pod; to undo it: npx quorum rollback"),
+    fails("release 2 failed; no service has a ready pod\nto undo it: npx quorum rollback"),
   );
   expect(find(cluster, "Lease", "quorum-staging")).toBeUndefined();
 

@@ -9,7 +9,8 @@ Generated from \`--help\` by \`npm run docs\`. \`npx quorum --help\` lists the e
   cluster: on standard output for commands that deploy, otherwise on standard error. With the Pulumi CLI, a command stops if
   \`pulumi stack select\` has selected another stack than this default.
 - **\`--json\`** prints one document on standard output, and everything else on standard error. That of \`up\` has \`stack\`, \`engine\`,
-  \`outputs\`, and with the direct engine the numbers of objects as \`summary\`. A failed \`up\` prints none.
+  \`outputs\`, and with the direct engine the numbers of objects as \`summary\`. That of a failed \`up\` has \`stack\` and \`error\`, with \`message\`,
+  perhaps the \`next\` step, and the \`kind\`: \`failed\` in the write, \`unfinished\`, \`refused\` (exit code 3), \`locked\`, \`unreachable\`, \`interrupted\`, or any other \`error\`.
 - **An argument that a command does not use** is an error. One that earlier releases ignored gets a warning instead, unless that would
   delete data or misplace a key, as in \`local remove mesh\` or \`backup keygen FILE --to DIR\`.
 - **A dry run** of \`up\` is \`preview\`. \`control-plane\` and \`handover\` have \`--show\`; \`backup restore\` and \`fill\` change nothing without \`--yes\`.

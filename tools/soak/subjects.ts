@@ -10,7 +10,7 @@ const enforcer = "components/platform/policy-enforcer src/local/toolchain/kube-n
 const ingress = "src/plan/ingress/ components/platform/{gateway,ingress-controller,traefik-pod}";
 const traefik = `${ingress} src/local/toolchain/traefik/`;
 const acme =
-  "components/platform/certificate src/config/acme src/operations/deploy/{certificates,dns-target,hold-orders}";
+  "components/platform/certificate src/config/acme src/operations/deploy/{certificates,certificate-steps,dns-target,hold-orders}";
 const meshRules =
   "components/mesh/ src/plan/mesh/ src/program/{traffic,service-traffic,canary} src/config/schema/{mesh,traffic}";
 const istio = `${meshRules} src/program/{mesh,existing-mesh} src/local/{charts,toolchain/istio/} Pulumi.mesh.yaml`;

@@ -1,6 +1,7 @@
 import { duration } from "../../engine/diagnosis/cause.ts";
 import { list, planTable } from "../../plan/util/index.ts";
 import type { WorkloadStatus } from "./app-status.ts";
+import type { CurrentRun } from "./current-run.ts";
 import type { CurrentUsage } from "./current-usage.ts";
 import type { ServiceMetrics } from "./service-metrics.ts";
 import { releaseLine, type ReleaseSummary } from "../../operations/releases/latest-release.ts";
@@ -16,6 +17,8 @@ export interface StatusReport {
   readonly release?: ReleaseSummary | undefined;
   /** Undefined if the app may have the objects of several releases. */
   readonly serving?: Serving | undefined;
+  /** Null if no run is changing the stack; undefined if this account cannot tell. */
+  readonly currentRun?: CurrentRun | null | undefined;
   readonly workloads: readonly WorkloadStatus[];
   /** Warnings about the stack's settings and its nodes, which need not be a problem of a workload. */
   readonly warnings: readonly string[];
@@ -28,7 +31,7 @@ export interface StatusReport {
 }
 
 /** The part of a report that is known before the slow checks. */
-export type StatusTable = Pick<StatusReport, "stack" | "due" | "release" | "serving" | "workloads">;
+export type StatusTable = Pick<StatusReport, "stack" | "due" | "release" | "serving" | "currentRun" | "workloads">;
 
 const terminalColumns = (): number => (process.stdout.isTTY ? process.stdout.columns : Infinity);
 
@@ -42,7 +45,7 @@ export function statusLines(report: StatusReport, columns: number = terminalColu
 
 /** The table, below what is due and the releases. */
 export function tableLines(
-  { stack, due = [], release, serving, workloads }: StatusTable,
+  { stack, due = [], release, serving, currentRun, workloads }: StatusTable,
   columns: number = terminalColumns(),
 ): string[] {
   // These come first, as a full disk is the cause of every problem below.
@@ -51,7 +54,8 @@ export function tableLines(
   const table = planTable(["name", "ready", "restarts", "age", "state"], workloads.map(cellsOf), "text").split("\n");
   return [
     ...first,
-    ...(release === undefined ? [] : releaseLines(release, serving).flatMap((line) => wrap(line, columns))),
+    ...(release === undefined ? [] : releaseLines(release, serving, currentRun)).flatMap((line) => wrap(line, columns)),
+    ...(currentRun ? wrap(`being changed by ${currentRun.by}; to end that run, ${currentRun.toEnd}`, columns) : []),
     ...table.map((row, index) => ((workloads[index - 1]?.problems.length ?? 0) > 0 ? paint("red", row) : row)),
   ];
 }
@@ -94,11 +98,16 @@ function detailsOf({ workloads, warnings, watched = [], metrics, current }: Stat
   ];
 }
 
-function releaseLines(release: ReleaseSummary, serving: Serving | undefined): string[] {
+function releaseLines(
+  release: ReleaseSummary,
+  serving: Serving | undefined,
+  currentRun: StatusReport["currentRun"],
+): string[] {
   const latest = releaseLine(release, Date.now());
   if (serving !== undefined) return [latest, servingLine(serving)];
-  if (release.number === 1) return [latest];
-  const unless = release.result === "unfinished" ? "unless it is still running, " : "";
+  if (release.number === 1 || currentRun) return [latest];
+  const ofUnfinished = currentRun === null ? "its run was interrupted, so " : "unless it is still running, ";
+  const unless = release.result === "unfinished" ? ofUnfinished : "";
   return [latest, `the app may be a mix of releases; ${unless}complete it with up, or undo it with rollback`];
 }
 

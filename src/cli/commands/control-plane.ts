@@ -15,7 +15,7 @@ import { recover } from "../../operations/control-plane/recover.ts";
 import { replace } from "../../operations/control-plane/replace.ts";
 import { resize } from "../../operations/control-plane/resize.ts";
 import { restart } from "../../operations/control-plane/restart.ts";
-import { fillLocalRegistry } from "../../operations/deploy/steps.ts";
+import { fillLocalRegistry } from "../../operations/deploy/open-stack.ts";
 import { upgrade } from "../../operations/control-plane/upgrade.ts";
 import { showProgress } from "../progress/show-progress.ts";
 import { createRun } from "../create-run.ts";

@@ -1,8 +1,6 @@
 import { resolve } from "node:path";
-import type { LiveImages } from "../../engine/direct/index.ts";
+import type { DirectPlan, LiveImages } from "../../engine/direct/index.ts";
 import type { Config } from "../../config/parse.ts";
-import type { UpOptions } from "../../engine/engine.ts";
-import type { Evaluation } from "../../engine/session/session.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { minReadySeconds } from "../../plan/services/index.ts";
@@ -14,10 +12,10 @@ import { followMembers, linePrinter } from "../../operations/pods/follow-logs.ts
 import { membersOf } from "../../operations/pods/live-app.ts";
 import { PodLogs } from "../../operations/pods/pod-logs.ts";
 import { deployStack } from "../../operations/deploy/deploy-stack.ts";
+import { forDev } from "../../operations/deploy/deployments.ts";
 import { watchDirectories } from "../app/watch-directories.ts";
 import { openStackCluster } from "../../operations/stack/open-cluster.ts";
 import { keepEngine, openSession } from "../../operations/stack/open-engine.ts";
-import { dataLossPrompt } from "../../operations/stack/data-loss-prompt.ts";
 import { readOptions } from "../options/options.ts";
 import { outputLines, printLine } from "../../system/output.ts";
 import { showProgress } from "../progress/show-progress.ts";
@@ -37,22 +35,13 @@ export async function dev(argv: string[]): Promise<number> {
     import("../../engine/session/session.ts"),
   ]);
   const since = new Date();
-  let evaluation: Evaluation | undefined;
   const openEngine = async (run: Run) => {
     await keepEngine(run);
-    const confirm = dataLossPrompt("up", options, run.log);
-    const engine = new DirectEngine({ ...(await openSession(run)), confirm, isDev: true });
-    return {
-      up: async (hooks: UpOptions) => {
-        const result = await engine.up(hooks);
-        evaluation = result.evaluation;
-        return result;
-      },
-    };
+    return new DirectEngine({ ...(await openSession(run)), isDev: true });
   };
-  const started = createRun({ ...options, engine: "direct" }, printLine, printLine);
-  const run = await deployStack(started, { caller: "dev", app: { from: "checkout" }, isStage: true, openEngine });
+  const run = await deployStack(createRun({ ...options, engine: "direct" }, printLine, printLine), forDev(openEngine));
   const { stack, outputs = {}, log } = run;
+  const { evaluation } = run.plan as DirectPlan;
   const directories = evaluation === undefined ? [] : buildDirectories(evaluation);
   if (directories.length === 0 || evaluation?.cluster === undefined)
     throw new Error(

@@ -1,5 +1,12 @@
 import { guardRemoval } from "../../operations/deploy/guard-removal.ts";
-import { openEngine } from "../../operations/stack/open-engine.ts";
+import {
+  engineOf,
+  forgetPulumiStack,
+  ignoreOutage,
+  openEngine,
+  refuseOtherEngine,
+} from "../../operations/stack/open-engine.ts";
+import type { RemovalGuard } from "../../engine/engine.ts";
 import { dataDeletionPrompt } from "../../operations/stack/data-deletion-prompt.ts";
 import { dataLossPrompt } from "../../operations/stack/data-loss-prompt.ts";
 import { chooseCluster } from "../../operations/stack/choose-cluster.ts";
@@ -9,7 +16,7 @@ import { showProgress } from "../progress/show-progress.ts";
 import { guardEphemeral } from "../../operations/releases/ephemeral-guard.ts";
 import type { Run } from "../../operations/stack/run.ts";
 import { withoutClusterSecrets } from "../../operations/secrets/kept-secrets.ts";
-import { selectEngine } from "../../operations/deploy/steps.ts";
+import { selectEngine } from "../../operations/deploy/open-stack.ts";
 import { printLine } from "../../system/output.ts";
 import { createRun } from "../create-run.ts";
 import { requireDeployAccess } from "../../operations/access/deploy-access.ts";
@@ -33,11 +40,18 @@ export async function down(argv: string[]): Promise<number> {
   return 0;
 }
 
-async function destroy(run: Run, deletesData: boolean): Promise<void> {
-  const guard = await guardRemoval(run.stack);
+async function destroy(given: Run, deletesData: boolean): Promise<void> {
+  const guard = await guardRemoval(given.stack);
+  const run = { ...given, engine: await engineOf(given) };
+  const isDirect = run.engine.engine === "direct";
   const engine = await openEngine(
     { ...run, stack: withoutClusterSecrets(run.stack) },
     dataLossPrompt("down", run.options, run.log),
   );
-  await engine.down(guard, deletesData ? dataDeletionPrompt(run) : undefined);
+  const check: RemovalGuard = async (kubectl) => {
+    if (isDirect) await refuseOtherEngine(run);
+    await guard?.(kubectl);
+  };
+  await engine.down(check, deletesData ? dataDeletionPrompt(run) : undefined);
+  if (!isDirect || run.options.engine === "direct") await forgetPulumiStack(run).catch(ignoreOutage);
 }

@@ -7,7 +7,7 @@ import { outputLines, printJson, printLine, printToStderr } from "../../system/o
 import { buildSettings } from "../../operations/releases/build-settings.ts";
 import type { Run } from "../../operations/stack/run.ts";
 import { keepRunningSecrets } from "../../operations/secrets/kept-secrets.ts";
-import { resolveUrls } from "../../operations/deploy/steps.ts";
+import { resolveUrls } from "../../operations/deploy/access-hints.ts";
 import { createReleasedRun } from "../running/released-run.ts";
 
 /** `npx quorum output [NAME]`: the outputs of a stack's last `up`. */

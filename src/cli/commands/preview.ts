@@ -1,6 +1,5 @@
 import { driftLines } from "../../plan/control-plane/index.ts";
 import { queryStack, clusterJson } from "../../operations/hosts/query-cluster.ts";
-import { openEngine } from "../../operations/stack/open-engine.ts";
 import { type Options, readOptions } from "../options/options.ts";
 import { printLine, printToStderr } from "../../system/output.ts";
 import { showProgress } from "../progress/show-progress.ts";
@@ -17,17 +16,19 @@ export async function preview(argv: string[]): Promise<number> {
     throw new Error("--expect-no-changes cannot be combined with --json; read its summary instead");
   const log = options.json ? printToStderr : printLine;
   using _progress = showProgress(options);
-  return await withCheckoutConfig(createRun(options, log, log), "preview", async (run) =>
-    printChanges(await previewStack(run, { caller: "command", app: appOf(options) }), options),
-  );
+  return await withCheckoutConfig(createRun(options, log, log), "preview", (run) => printChanges(run, options));
 }
 
 async function printChanges(run: Run, options: Options): Promise<void> {
-  const engine = await openEngine(run);
-  const [cluster, document] = await Promise.all([
-    run.offNodes === undefined ? queryStack(run.stack) : undefined,
-    engine.preview(options.json, options["expect-no-changes"]),
-  ]);
+  let query: ReturnType<typeof queryStack> | undefined;
+  // The hosts are asked while the program runs.
+  const beforePlan = ({ stack, skipsHosts }: Run): void => {
+    query = skipsHosts === true ? undefined : queryStack(stack);
+    query?.catch(() => undefined);
+  };
+  const preview = { json: options.json, expectsNoChange: options["expect-no-changes"] === true };
+  const document = await previewStack(run, { app: appOf(options), beforePlan }, preview);
+  const cluster = await query;
   if (document !== undefined)
     printLine(JSON.stringify({ ...document, ...(cluster && { cluster: clusterJson(cluster) }) }, null, 2));
   else if (cluster) for (const line of driftLines(cluster.plan, cluster.answer)) run.log(line);

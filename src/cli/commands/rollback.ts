@@ -11,7 +11,6 @@ export async function rollback(argv: string[]): Promise<number> {
   const number = readNumber(words);
   using _progress = showProgress(options);
   const { stack } = await deployStack(await createReleasedRun(options, printLine, printLine), {
-    caller: "command",
     app: { from: "release", number },
   });
   printLine(`the next up deploys ${basename(stack.options.source.file)} and your code again; fix or revert them first`);

@@ -4,7 +4,7 @@ import { parts } from "../../plan/catalog/index.ts";
 import { type Config, imageCatalog } from "../../config/parse.ts";
 import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
 import { statusOf } from "../../engine/kubernetes/live-fields.ts";
-import type { Outputs, UpOptions } from "../../engine/engine.ts";
+import type { Outputs } from "../../engine/engine.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { writeUnavailable } from "../../engine/stack-file/unavailable.ts";
 import { releaseLine } from "../../local/local-kubernetes.ts";
@@ -19,7 +19,8 @@ import { printLine } from "../../system/output.ts";
 import { showProgress } from "../progress/show-progress.ts";
 import type { Run } from "../../operations/stack/run.ts";
 import { signInHint, stackFlags } from "../../operations/stack/sign-in-hint.ts";
-import { hasLocalHosts, openEngineForUp } from "../../operations/deploy/steps.ts";
+import { hasLocalHosts } from "../../operations/deploy/access-hints.ts";
+import { forStart, onLocalHosts } from "../../operations/deploy/deployments.ts";
 import { createRun } from "../create-run.ts";
 import type { Deployment, DeployRun } from "../../operations/deploy/deployment.ts";
 import { withCheckoutConfig } from "../../operations/deploy/checkout-config.ts";
@@ -40,11 +41,7 @@ async function startStack(run: Run<Options>): Promise<void> {
   // Tags are only pinned by the deployment.
   const isLocal = () => hasLocalHosts({ ...run, stack: run.stack.with({ allowsTags: true }) });
   if (isLocal()) run = await chooseCluster(run);
-  printNextSteps(
-    isLocal()
-      ? await startLocalCluster(run, options)
-      : await deployStack(run, { caller: "start", app: { from: "checkout" } }),
-  );
+  printNextSteps(isLocal() ? await startLocalCluster(run, options) : await deployStack(run, forStart));
 }
 
 /** How to sign in to the components, and where the overview is: on kind and minikube, Services get no address. */
@@ -92,14 +89,9 @@ async function startLocalCluster(run: Run, options: Options): Promise<Run> {
   const later = needs.images.filter((image) => !apps.includes(image));
   announceParts([...hostParts, ...images.partsOf(needs.images)]);
   const { unavailable } = await local.ensureLocal({ ...needs, images: awaited }, printLine);
-  const applied = announceApps(config, options);
-  const deploy = (own: Partial<Deployment>, engineOptions?: Partial<UpOptions>): Promise<DeployRun> => {
-    const openEngine: Deployment["openEngine"] = async (current) => {
-      const engine = await openEngineForUp(current);
-      return { up: (given) => engine.up({ ...given, applied, ...engineOptions }) };
-    };
-    return deployStack(run, { caller: "local-start", app: { from: "checkout" }, openEngine, ...own });
-  };
+  const onApplied = announceApps(config, options);
+  const deploy = (own: Partial<Deployment>, resumes = false): Promise<DeployRun> =>
+    deployStack(run, { ...onLocalHosts(resumes), onApplied, ...own });
   // Images that decide what the program skips, and those of the stack's own pages, must be available before it runs; pods can wait.
   const catalog = imageCatalog();
   const isEarly = (name: string) =>
@@ -136,11 +128,8 @@ async function startLocalCluster(run: Run, options: Options): Promise<Run> {
       await announceOverview(run, options);
     }
     writeUnavailable(workspace, options.stack, unavailable);
-    const afterApply = ({ outputs = {} }: DeployRun) => openPorts(config, outputs, options);
-    return await deploy(
-      { caller: areNew ? "local-start" : "local-resume", afterApply },
-      { ready, expectsNoChange: !areNew },
-    );
+    const beforeVerify = ({ outputs = {} }: DeployRun) => openPorts(config, outputs, options);
+    return await deploy({ beforeWrite: () => ready, beforeVerify }, !areNew);
   } catch (error) {
     // Otherwise builds and waits in the background would continue for minutes after the last message.
     interrupt();

@@ -2,6 +2,7 @@ import { type Kubectl, NoResponseError } from "../../engine/kubernetes/kubectl.t
 import { Interrupted } from "../../system/errors.ts";
 import { interrupt, pause } from "../../system/process.ts";
 import { type AppStatus, readStatus } from "../app/app-status.ts";
+import { readCurrentRun } from "../app/current-run.ts";
 import { readCurrentUsage } from "../app/current-usage.ts";
 import { selectMembers } from "../../operations/pods/live-app.ts";
 import { linesAfter, type StatusReport, statusLines, type StatusTable, tableLines } from "../app/status-report.ts";
@@ -23,7 +24,7 @@ const requestSeconds = 10;
 /** With --watch, alerts are read this often, as each reading takes a process. */
 const alertMilliseconds = 30_000;
 
-type Releases = Pick<StatusReport, "release" | "serving">;
+type Releases = Pick<StatusReport, "release" | "serving" | "currentRun">;
 
 interface Reading {
   readonly table: StatusTable;
@@ -61,10 +62,12 @@ export async function status(argv: string[]): Promise<number> {
     return alerts.lines;
   };
   const read = async (): Promise<Reading> => {
-    const [releases, app] = await Promise.all([
+    const [release, currentRun, app] = await Promise.all([
       readReleases(),
+      readCurrentRun(kubectl, id),
       readStatus(members, { kubectl, outline, isNamed, checksAll, nodeSeconds: requestSeconds }),
     ]);
+    const releases = { ...release, currentRun };
     const due = dueOnNodes(app.ownNodes, options.stack);
     return {
       table: { stack: options.stack, due, ...releases, workloads: app.workloads },

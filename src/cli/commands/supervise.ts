@@ -1,9 +1,6 @@
 import { createInterface } from "node:readline";
-import { refusals } from "../../../policy/check-policy.ts";
-import { defaultsOf } from "../../config/schema/editions.ts";
 import { kubeconfigPath, stackAccess } from "../../engine/kubernetes/cluster-access.ts";
-import { checkProgram, type RunningProgram, superviseProgram } from "../../engine/pulumi-cli/running-program.ts";
-import { enforce, evaluatePolicies } from "../../engine/session/enforce-policy.ts";
+import { runningDeployer, type RunningProgram } from "../../engine/pulumi-cli/running-program.ts";
 import type { Session } from "../../engine/session/session.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { RunningStack } from "../../engine/stack-file/running-stack.ts";
@@ -19,13 +16,14 @@ import { readOptions } from "../options/options.ts";
 import type { Run } from "../../operations/stack/run.ts";
 import { offNodesOf } from "../../operations/deploy/unchanged-hosts.ts";
 import { interrupt } from "../../system/process.ts";
-import type { Deployment } from "../../operations/deploy/deployment.ts";
 import { currentRebuilds } from "../../config/rebuilds.ts";
 import { deployOutline } from "../../program/deploy-outline.ts";
 import { annotationsFor } from "../../engine/pulumi-cli/annotate-run.ts";
 import { evaluateObjects } from "../../engine/session/evaluate-objects.ts";
 import { refuseOversized } from "../../operations/deploy/check-capacity.ts";
-import { verifySignatures } from "../../operations/deploy/steps.ts";
+import { checkPolicyUnderPulumi } from "../../operations/deploy/check-plan.ts";
+import { verifySignatures } from "../../operations/deploy/check-stack.ts";
+import { underPulumi } from "../../operations/deploy/deployments.ts";
 
 const send = (message: SupervisorMessage): void => void process.stdout.write(`${JSON.stringify(message)}\n`);
 const nothing = (): undefined => undefined;
@@ -92,7 +90,7 @@ function openChannel(): Channel {
 async function checkBeforeHosts(given: Run, { config }: SupervisorRequest): Promise<void> {
   const run = { ...given, log: nothing };
   const { objects } = await evaluateObjects({ ...(await openSession(run)), config }, undefined);
-  enforceUnderPulumi(run, objects, nothing);
+  checkPolicyUnderPulumi({ ...run, plan: { objects } });
   await refuseOversized(run, objects);
   await verifySignatures(run);
 }
@@ -116,35 +114,17 @@ async function superviseRun(run: Run, request: SupervisorRequest, { proceed, mes
     // Pulumi itself fails at a changed step of a host that is off.
     offNodes: config.controlPlane.mode === "kubeadm" ? offNodesOf(config.controlPlane, run.log) : undefined,
     config: request.config,
-    enforcePolicy: mode === "checks" ? nothing : (objects, log) => enforceUnderPulumi(run, objects, log),
   };
   if (mode !== "checks" && config.owner === undefined)
     run.log(
       "warning: without quorum:owner, no release is recorded for history and rollback; run npx quorum up once, and commit Pulumi.yaml",
     );
-  const deployment: Deployment = { caller: "pulumi", app: { from: "checkout" } };
-  if (mode === "preview") await previewStack(run, deployment);
-  if (mode !== "up") return checkProgram(session, program);
-  const up = (hooks: Parameters<typeof superviseProgram>[2]) =>
-    superviseProgram(session, program, hooks).then((result) => ({ ...result, outputs: {} }));
-  await deployStack(run, { ...deployment, openEngine: () => Promise.resolve({ up }) });
-}
-
-/** Before edition 4, Pulumi's own commands deployed what a stack's name alone made mandatory. */
-function enforceUnderPulumi(
-  { stack }: Run,
-  objects: Parameters<typeof evaluatePolicies>[2],
-  log: Session["log"],
-): void {
-  const config = stack.config();
-  const report = evaluatePolicies(config, stack.name, objects);
-  const isStrict = defaultsOf(config.edition).isStrictUnderPulumi || config.policy.enforcement !== undefined;
-  if (isStrict || refusals(report).length === 0) return enforce(report, log);
-  enforce(
-    evaluatePolicies({ ...config, policy: { ...config.policy, enforcement: "advisory" } }, stack.name, objects),
-    log,
-  );
-  log(
-    `warning: stack ${stack.name} violates the policy; npx quorum up refuses that, and from quorum:edition 4 on, pulumi up does too`,
-  );
+  const deployer = runningDeployer(session, program);
+  const preview = { json: false, expectsNoChange: false };
+  if (mode === "up") return void (await deployStack(run, underPulumi(deployer)));
+  if (mode === "preview") return void (await previewStack(run, underPulumi(deployer), preview));
+  // quorum's own `up` has run all phases so far, but could not read the cluster.
+  const plan = await deployer.plan();
+  if (plan.failure !== undefined) throw plan.failure;
+  await deployer.show(plan, preview);
 }

@@ -13,7 +13,7 @@ import type { StackLocation, UncheckedFiles } from "./unchecked-files.ts";
 import { createRun } from "../create-run.ts";
 
 /** A stack's files after their validation, which loads the schema and the planner. */
-export class CheckedStack {
+export class PulumiPlan {
   /** What is wrong with the files; undefined if they are valid. */
   readonly mistake: Error | undefined;
   readonly #options: Options;

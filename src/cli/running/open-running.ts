@@ -15,7 +15,7 @@ import { printToStderr } from "../../system/output.ts";
 import { listReleases, type StackId } from "../../operations/records/release-store.ts";
 import { parseRelease, type Release } from "../../operations/records/release.ts";
 import { stackLine } from "../stack-line.ts";
-import type { CheckedStack } from "./checked-stack.ts";
+import type { PulumiPlan } from "./checked-stack.ts";
 import { type Outline, withOthers } from "../../operations/records/outline.ts";
 import { refuseOtherNamespaces } from "../../operations/stack/own-namespaces.ts";
 import {
@@ -57,12 +57,9 @@ export async function findRunningStack(options: Options, timeoutSeconds?: number
   const files = readUncheckedFiles(options);
   const plain = files && plainLocation(files, options);
   if (files && plain) printToStderr(stackLine(options, controlPlaneIn(files, options)));
-  let checked: CheckedStack | undefined;
-  const check = async (): Promise<CheckedStack> =>
-    (checked ??= new (await import("./checked-stack.ts")).CheckedStack(
-      options,
-      plain ? () => undefined : printToStderr,
-    ));
+  let checked: PulumiPlan | undefined;
+  const check = async (): Promise<PulumiPlan> =>
+    (checked ??= new (await import("./checked-stack.ts")).PulumiPlan(options, plain ? () => undefined : printToStderr));
 
   const location = plain ?? (await (await check()).locate(files));
   const deployed = await readDeployed(location, options.stack, timeoutSeconds).catch(async (error: unknown) => {

@@ -10,7 +10,7 @@ import { withApps } from "../../operations/records/release-store.ts";
 import { appOf, appSections } from "../../operations/records/release.ts";
 import { withOtherSections } from "../../operations/records/restore-sections.ts";
 import type { Run } from "../../operations/stack/run.ts";
-import { CheckedStack } from "./checked-stack.ts";
+import { PulumiPlan } from "./checked-stack.ts";
 import { isClusterCertain, readDeployed, warnOfMistake } from "./open-running.ts";
 import { plainLocation, readUncheckedFiles } from "./unchecked-files.ts";
 import { createRun } from "../create-run.ts";
@@ -31,7 +31,7 @@ const isValid = ({ stack, fullStack, configFile, context, registry }: Options, s
   attempt(() => new Stack({ stack, fullStack, configFile, context, registry, source }).config()) !== undefined;
 
 async function releasedSource(options: Options): Promise<StackSource | undefined> {
-  const checked = new CheckedStack(options, () => undefined);
+  const checked = new PulumiPlan(options, () => undefined);
   const [files, { mistake }] = [readUncheckedFiles(options), checked];
   if (files === undefined || mistake === undefined) return undefined;
   const location = plainLocation(files, options) ?? (await checked.locate(files));

@@ -14,6 +14,8 @@ export interface Cause {
   readonly text: string;
   /** Lines of the container's log, without secrets. */
   readonly quoted?: readonly string[];
+  /** Whether these are the end of the log of a process that has exited, and are introduced as that. @default false */
+  readonly endsWithLog?: boolean;
   /** Fixes that follow from these lines. */
   readonly hints?: readonly string[];
   /** Set if the pod does not recover by itself: `final` ends a wait at once, the others if they last. */

@@ -81,8 +81,9 @@ export function diagnosisOf(workload: KubeObject, name: string, causes: readonly
   return { workload, name, state: causes[0].state, lines: causes.flatMap((cause) => linesOf(name, cause)), causes };
 }
 
-export function linesOf(name: string, { text, quoted = [], hints = [] }: Cause): string[] {
-  return [`${name} ${text}`, ...quoted.map((line) => `  | ${line}`), ...hints.map((hint) => `  ${hint}`)];
+export function linesOf(name: string, { text, quoted = [], endsWithLog = false, hints = [] }: Cause): string[] {
+  const lead = endsWithLog && quoted.length > 0 ? "; its last lines:" : "";
+  return [`${name} ${text}${lead}`, ...quoted.map((line) => `  | ${line}`), ...hints.map((hint) => `  ${hint}`)];
 }
 
 const ownPods = (workload: KubeObject, pods: readonly KubeObject[]): KubeObject[] =>

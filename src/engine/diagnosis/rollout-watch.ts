@@ -146,7 +146,7 @@ export class RolloutWatch {
       for (const sighting of reported.filter(({ isReported }) => isReported !== true)) {
         sighting.isReported = true;
         // The deployment prints the log of a migration as it is written.
-        state.news.push(...linesOf(name, isMigration(workload) ? withoutLog(sighting.cause) : sighting.cause));
+        state.news.push(...linesOf(name, isMigration(workload) ? { ...sighting.cause, quoted: [] } : sighting.cause));
       }
     }
     const isPartial = batch.length < workloads.length && state.stuck.length > 0;
@@ -213,9 +213,3 @@ function lastCrash(workload: KubeObject, pods: readonly KubeObject[]): number | 
 /** Whether others would wait in vain for a workload with this cause. */
 export const isFailure = ({ blocks, restarts, id }: Cause): boolean =>
   blocks !== undefined || restarts !== undefined || ["scheduling", "port", "loopback"].includes(id);
-
-const withoutLog = (cause: Cause): Cause => ({
-  ...cause,
-  text: cause.text.replace(/; its last lines:$/, ""),
-  quoted: [],
-});

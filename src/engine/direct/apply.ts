@@ -8,7 +8,6 @@ import { type InventoryEntry, inventoryObject, sameInventory, unionOf } from "..
 import { keepClaims } from "../inventory/keep-claims.ts";
 import type { ApiError, Kubectl } from "../kubernetes/kubectl.ts";
 import { RefusedObjects } from "../kubernetes/object-requests.ts";
-import type { Lease } from "../inventory/lease.ts";
 import { type DesiredObject, describe, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
 import { deleteJob } from "../planner/failed-jobs.ts";
 import { OneOffJobs, rememberEnded } from "../planner/one-off.ts";
@@ -20,13 +19,12 @@ import { stagesOf, type Wave } from "../runtime/waves.ts";
 import { takeKubectlFields } from "../inventory/kubectl-fields.ts";
 import { reportTask, verboseOnly } from "../../system/progress.ts";
 import { reportUnready, runsPods } from "../rollout/workload-tasks.ts";
-import { closeConnections, keepConnections } from "../rollout/old-connections.ts";
+import { keepConnections } from "../rollout/old-connections.ts";
 import type { RolloutGuard } from "../rollout/rollout-guard.ts";
 import { isPostgresCluster } from "../../plan/objects/index.ts";
 
 export interface ApplySettings {
   readonly kubectl: Kubectl;
-  readonly lease: Lease;
   readonly home: StackHome;
   readonly timeoutSeconds: number;
   /** Called when all objects are applied; it runs while the engine waits for them. @default none */
@@ -59,7 +57,7 @@ export async function applyPlan(
   outputs: unknown,
   settings: ApplySettings,
 ): Promise<void> {
-  const { kubectl, lease, home, guard, log } = settings;
+  const { kubectl, home, guard, log } = settings;
   const unlisted = () =>
     unionOf(
       plan.remembered,
@@ -80,7 +78,6 @@ export async function applyPlan(
   await takeOver(kubectl, plan.changes);
   await releaseReplicas(kubectl, plan.changes);
   const changes = new Map(plan.changes.map((change) => [change.desired, change]));
-  const assertLease = () => lease.assertHeld();
   const jobs = new OneOffJobs(kubectl, home, plan.changes, during);
   const wait = (objects: readonly DesiredObject[]) => {
     const { ended } = jobs;
@@ -100,7 +97,6 @@ export async function applyPlan(
   await stopReplaced(plan.replaced ?? [], settings);
   const stages = stagesOf(waves);
   for (const [index, wave] of waves.entries()) {
-    assertLease();
     const work = wave.objects
       .map((desired) => changes.get(desired))
       .filter((change) => change !== undefined && change.action !== "same");
@@ -115,13 +111,8 @@ export async function applyPlan(
     await settings.afterWave?.(wave);
   }
   await Promise.all([wait(waves.flatMap((wave) => wave.objects)), settings.applied?.()]);
-  assertLease();
   await keepClaims(rest, settings);
   await removeAll(rest, settings);
-  await closeConnections(
-    plan.changes.map(({ object }) => object),
-    settings,
-  );
   const kept = plan.removals
     .filter(({ entry, keptBecause }) => keptBecause !== undefined && entry.keep !== undefined)
     .map(({ entry }) => (isPostgresCluster(entry) ? { ...entry, givenUp: true } : entry));

@@ -5,7 +5,7 @@ import { findHome } from "../inventory/find-home.ts";
 import { isForeign, isOurs, type StackHome } from "../inventory/stack-home.ts";
 import { entriesOf, inventoryIdentity, readInventory, unionOf, type InventoryEntry } from "../inventory/inventory.ts";
 import { type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
-import { lossesOfRemoval, userLosses, warnOfLosses } from "../inventory/data-loss.ts";
+import { lossesOfRemoval, userLosses } from "../inventory/data-loss.ts";
 import { deletedOf, planRemovals, type Removal } from "../inventory/removals.ts";
 import { Lease } from "../inventory/lease.ts";
 import { removeSystemNamespace } from "../inventory/system-namespace.ts";
@@ -15,6 +15,7 @@ import { claimOf, type Evaluation, evaluate, openCluster, type Session } from ".
 import { isControlPlaneStep } from "../hosts/host-step.ts";
 import { type DataDeletion, deleteData, planDataDeletion } from "../inventory/delete-data.ts";
 import { deleteKeptLines, withoutShared } from "../inventory/delete-kept.ts";
+import { confirmLosses } from "../inventory/confirm-losses.ts";
 import type { ConfirmDeletion, RemovalGuard } from "../engine.ts";
 
 /** Deletes every object of the stack, except for protected and retained ones, which are listed. Hosts keep their control plane. */
@@ -27,7 +28,6 @@ export async function down(session: Session, guard?: RemovalGuard, withData?: Co
     return;
   }
   const kubectl = await openCluster(session, evaluation.cluster);
-  await session.checkEngine?.(kubectl);
   await guard?.(kubectl);
   const home = await findHome(kubectl, claimOf(session), evaluation.objects);
   const { entries, hasInventory } = await findEntries(kubectl, home, evaluation);
@@ -39,8 +39,7 @@ export async function down(session: Session, guard?: RemovalGuard, withData?: Co
   }
   const removed = deletedOf(removals);
   if (deletion !== undefined) await withData?.(deletion);
-  else if (session.confirm === undefined) warnOfLosses("down", userLosses(removed), log);
-  else await session.confirm(await lossesOfRemoval(kubectl, removed));
+  else await confirmLosses("down", session, userLosses(removed), () => lossesOfRemoval(kubectl, removed));
   const claims = await removeObjects(session, kubectl, home, removals, deletion);
   const kept = removals.filter(({ keptBecause }) => keptBecause !== undefined);
   const hosts = evaluation.resources.some(isControlPlaneStep) ? "; hosts keep their control plane" : "";

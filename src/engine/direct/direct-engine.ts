@@ -1,52 +1,64 @@
 import { existsSync } from "node:fs";
-import { takeLock } from "../../system/lock.ts";
-import type { ConfirmDeletion, Engine, Outputs, RemovalGuard, UpOptions } from "../engine.ts";
+import type {
+  ConfirmDeletion,
+  Engine,
+  Outputs,
+  PreviewOptions,
+  RemovalGuard,
+  WriteOptions,
+  Written,
+} from "../engine.ts";
 import type { Session } from "../session/session.ts";
 import { down } from "./direct-down.ts";
-import { preview } from "./direct-preview.ts";
-import { rolloutOf, up, type UpResult } from "./direct-up.ts";
-import { lookAhead } from "./look-ahead.ts";
-import { readAhead } from "./read-ahead.ts";
+import { compare, type DirectPlan, planUp } from "./direct-plan.ts";
+import { buildImages, runHostSteps } from "./direct-prepare.ts";
+import { planPreview, showPreview } from "./direct-preview.ts";
+import { write } from "./direct-write.ts";
 import { stackAccess } from "../kubernetes/cluster-access.ts";
 import { parseValues } from "../stack-file/load-stack.ts";
 import { readOutputs } from "./direct-outputs.ts";
+import { changeLines } from "../planner/report.ts";
+import { paintChange } from "../../system/terminal.ts";
+import { pushImages } from "./push-images.ts";
 
 /** Runs the program in this process, and applies its objects to the cluster. */
-export class DirectEngine implements Engine {
+export class DirectEngine implements Engine<DirectPlan> {
   readonly #session: Session;
 
   constructor(session: Session) {
     this.#session = session;
   }
 
-  async up({
-    mirrorImages,
-    beforeHostSteps,
-    expectsNoChange = false,
-    repairsHosts = false,
-    ...hooks
-  }: UpOptions): Promise<UpResult> {
-    const session = this.#session;
-    const { confirm, targets = [], hasNoHostSteps = false } = session;
-    using _lock = takeLock(session.workspace, session.config.stack);
-    // A run without a terminal also mirrors and signs the images of an unchanged stack.
-    const mayEndEarly = confirm !== undefined || expectsNoChange;
-    const seen =
-      mayEndEarly || targets.length > 0 || !(hasNoHostSteps || repairsHosts)
-        ? await lookAhead({ ...session, history: hooks.history }, { repairsHosts, mayEndEarly })
-        : {};
-    if (targets.length === 0) await beforeHostSteps();
-    if (seen.settled !== undefined) {
-      await hooks.onRollout?.(rolloutOf(seen.settled.evaluation, []));
-      return seen.settled;
-    }
-    const recent = seen.recent ?? (await readAhead(session));
-    await mirrorImages();
-    return await up({ ...session, ...hooks, recent });
+  plan(preview?: PreviewOptions): Promise<DirectPlan> {
+    return preview === undefined ? planUp(this.#session) : planPreview(this.#session);
   }
 
-  preview(json: boolean, expectsNoChange?: boolean): Promise<object | undefined> {
-    return preview(this.#session, json, expectsNoChange);
+  show(plan: DirectPlan, preview: PreviewOptions): Promise<object | undefined> {
+    return showPreview(this.#session, plan, preview);
+  }
+
+  buildImages(plan: DirectPlan): Promise<DirectPlan> {
+    return buildImages(this.#session, plan);
+  }
+
+  runHostSteps(plan: DirectPlan): Promise<DirectPlan> {
+    return runHostSteps(this.#session, plan);
+  }
+
+  compare(plan: DirectPlan): Promise<DirectPlan> {
+    return compare(this.#session, plan);
+  }
+
+  printChanges({ cluster }: DirectPlan): void {
+    for (const line of cluster === undefined ? [] : changeLines(cluster.plan)) this.#session.log(paintChange(line));
+  }
+
+  async pushImages(plan: DirectPlan): Promise<DirectPlan> {
+    return { ...plan, afterWave: plan.cluster && (await pushImages(this.#session, plan.cluster, plan.images)) };
+  }
+
+  write(plan: DirectPlan, options: WriteOptions): Promise<Written> {
+    return write(this.#session, plan, options);
   }
 
   outputs(showsSecrets: boolean): Promise<Outputs> {

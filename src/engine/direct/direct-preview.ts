@@ -1,9 +1,9 @@
 import type { ChangePlan } from "../planner/changes.ts";
-import { planStack } from "../planner/plan-stack.ts";
+import type { PreviewOptions } from "../engine.ts";
 import { chooseTargets } from "../planner/choose-targets.ts";
 import { findHome } from "../inventory/find-home.ts";
 import { createImportFile } from "../pulumi-cli/import-file.ts";
-import { findLosses, type DataLoss, lossLines } from "../inventory/data-loss.ts";
+import { findLosses, lossLines } from "../inventory/data-loss.ts";
 import { isForbidden } from "../kubernetes/kubectl.ts";
 import { pulumiId } from "../runtime/objects.ts";
 import { countChanges, changeLines, previewJson, previewLines, summarize } from "../planner/report.ts";
@@ -16,15 +16,40 @@ import {
   reportHiddenSecrets,
   type Session,
 } from "../session/session.ts";
-import { ExitError } from "../../system/errors.ts";
+import { asFailure, ExitError } from "../../system/errors.ts";
 import { paintChange } from "../../system/terminal.ts";
+import { compare, type DirectPlan, planOf } from "./direct-plan.ts";
 import { planReadOnly } from "./read-only-plan.ts";
 
-/** Prints what `up` would change; changes nothing. With `json`, returns the same in machine-readable form. */
-export async function preview(session: Session, json: boolean, expectsNoChange = false): Promise<object | undefined> {
+/** An account that may not try changes gets a plan without the API server's checks. */
+export async function planPreview(session: Session): Promise<DirectPlan> {
   const evaluation = await evaluate(session, "preview");
-  session.enforcePolicy?.(evaluation.objects, session.log);
-  const { plan, losses } = await planOf(session, evaluation);
+  const compared = await compare(session, planOf(evaluation));
+  const { cluster: access, objects, waves } = evaluation;
+  if (compared.cluster !== undefined) reportHiddenSecrets(session);
+  if (access === undefined || !isForbidden(compared.failure)) return compared;
+  try {
+    const kubectl = await openCluster(session, access);
+    const home = await findHome(kubectl, claimOf(session), objects);
+    session.log(
+      "this account may not try changes or read Secrets, so the API server does not check the changes, and the values of secrets are not compared, nor the reruns of jobs with secrets",
+    );
+    const plan = await planReadOnly(session, await kubectlSettings(session, access), home, waves);
+    return { ...compared, failure: undefined, cluster: { access, kubectl, home, plan } };
+  } catch (error) {
+    return { ...compared, failure: asFailure(error) };
+  }
+}
+
+/** Prints what `up` would change. With `json`, returns the same in machine-readable form. */
+export async function showPreview(
+  session: Session,
+  { evaluation, cluster }: DirectPlan,
+  { json, expectsNoChange }: PreviewOptions,
+): Promise<object | undefined> {
+  if (evaluation === undefined) return undefined;
+  const plan = cluster?.plan ?? planForNewCluster(session, evaluation);
+  const losses = cluster === undefined ? [] : await findLosses(cluster.kubectl, plan);
   if (json)
     return { ...previewJson(session.config.stack, evaluation, plan), losses, import: importOf(evaluation, plan) };
   for (const line of [...previewLines(evaluation.images, evaluation.steps), ...changeLines(plan)])
@@ -50,26 +75,8 @@ function importOf({ resources }: Evaluation, plan: ChangePlan): object {
 }
 
 /** If the cluster does not exist yet, every object is planned for creation. */
-async function planOf(
-  session: Session,
-  { cluster, waves: program, objects }: Evaluation,
-): Promise<{ plan: ChangePlan; losses: readonly DataLoss[] }> {
+function planForNewCluster(session: Session, { waves: program, objects }: Evaluation): ChangePlan {
   const { targets = [] } = session;
-  if (cluster !== undefined) {
-    const kubectl = await openCluster(session, cluster);
-    const home = await findHome(kubectl, claimOf(session), objects);
-    const tried = await planStack(session, kubectl, home, program).catch((error: unknown) => {
-      if (!isForbidden(error)) throw error;
-      return undefined;
-    });
-    if (tried !== undefined) reportHiddenSecrets(session);
-    else
-      session.log(
-        "this account may not try changes or read Secrets, so the API server does not check the changes, and the values of secrets are not compared, nor the reruns of jobs with secrets",
-      );
-    const plan = tried ?? (await planReadOnly(session, await kubectlSettings(session, cluster), home, program));
-    return { plan, losses: await findLosses(kubectl, plan) };
-  }
   if (objects.length > 0)
     session.log("the cluster's kubeconfig is only known after up, so all objects are shown as new");
   const chosen = targets.length === 0 ? undefined : chooseTargets(program, targets, [], () => false);
@@ -77,5 +84,5 @@ async function planOf(
   const changes = waves
     .flatMap((wave) => wave.objects)
     .map((desired) => ({ desired, action: "create" as const, fields: [], live: undefined, object: desired.object }));
-  return { plan: { waves, changes, removals: [], remembered: [], inventory: undefined, leaving: [] }, losses: [] };
+  return { waves, changes, removals: [], remembered: [], inventory: undefined, leaving: [] };
 }

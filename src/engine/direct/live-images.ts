@@ -8,7 +8,8 @@ import { Evidence } from "../diagnosis/evidence.ts";
 import { identityOf, type KubeObject, commonNamespace } from "../runtime/objects.ts";
 import { imageType, type Registration } from "../runtime/registration.ts";
 import { type Evaluation, imageProvider, type Session } from "../session/session.ts";
-import { NotReadyError, waitUntilReady } from "../rollout/wait.ts";
+import { NotReadyError } from "../rollout/not-ready.ts";
+import { waitUntilReady } from "../rollout/wait.ts";
 
 /** Kinds that are updated with a changed image; a completed Job is not rerun. */
 const following = new Set(["CronJob", "DaemonSet", "Deployment", "StatefulSet"]);

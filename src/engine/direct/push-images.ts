@@ -1,9 +1,8 @@
 import { clusterRegistry } from "../../plan/images/index.ts";
 import { lostRegistryFix, RegistryConnection, registryStartSeconds } from "../images/cluster-registry.ts";
-import type { Kubectl } from "../kubernetes/kubectl.ts";
-import type { ChangePlan } from "../planner/changes.ts";
+import type { PlannedCluster, StackPlan } from "../engine.ts";
 import { pendingOf } from "../rollout/wait.ts";
-import type { Evaluation, Session } from "../session/session.ts";
+import type { Session } from "../session/session.ts";
 import { type ApplySettings, isEmptyPlan } from "./apply.ts";
 
 /**
@@ -12,10 +11,9 @@ import { type ApplySettings, isEmptyPlan } from "./apply.ts";
  * @returns otherwise the hook that pushes them after the registry's wave, on which their pods depend
  */
 export async function pushImages(
-  { log, offNodes }: Session,
-  kubectl: Kubectl,
-  { images }: Evaluation,
-  plan: ChangePlan,
+  { log, offNodes, skipsHosts }: Session,
+  { kubectl, plan }: PlannedCluster,
+  images: StackPlan["images"],
 ): Promise<ApplySettings["afterWave"]> {
   const unpushed = images.flatMap((image) => image.unpushed ?? []);
   const namespace = unpushed[0]?.namespace;
@@ -32,7 +30,7 @@ export async function pushImages(
   if (registry === undefined) return push();
   const { live, desired } = registry;
   if (live !== undefined && pendingOf([live]).length === 0) return push();
-  if (live !== undefined && (await offNodes?.stranded(kubectl, [live]))?.length === 1) {
+  if (live !== undefined && skipsHosts === true && (await offNodes?.stranded(kubectl, [live]))?.length === 1) {
     const running = JSON.stringify(plan.changes.map((change) => change.live));
     if (unpushed.every(({ image }) => running.includes(image.digest))) return undefined;
     throw new Error(

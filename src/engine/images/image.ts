@@ -40,6 +40,8 @@ export interface ImageBuildSettings {
   readonly loadsInto?: ToolCluster | undefined;
   /** Whether the caller pushes the images for the cluster's registry, which may not exist yet. @default false */
   readonly defersPush?: boolean;
+  /** Images that are not looked for or built again. @default none */
+  readonly made?: MadeImages | undefined;
   /** Only called if something must be built. */
   readonly docker: () => Promise<DockerProgram>;
 }
@@ -55,11 +57,18 @@ export interface ImageResult {
   readonly unpushed?: { readonly image: StoredImage; readonly namespace: string; readonly path: string };
 }
 
+/** Images that need no more work, by their name and inputs. */
+export type MadeImages = ReadonlyMap<string, ImageResult>;
+
+const keyOf = ({ name, inputs }: ImageResource): string => JSON.stringify([name, inputs]);
+
 /**
  * Implements `docker:index/image:Image` resources with the Docker CLI. Skips the build if the registry has an image of the same context.
  */
 export class ImageProvider {
   readonly results: ImageResult[] = [];
+  /** Of a preview, only those that the cluster's registry has: an `up` tags, signs or loads the others. */
+  readonly made: Map<string, ImageResult> = new Map();
   readonly #settings: ImageBuildSettings;
 
   constructor(settings: ImageBuildSettings) {
@@ -73,6 +82,8 @@ export class ImageProvider {
 
   async make(resource: ImageResource): Promise<Outcome> {
     if (hasUnknown(resource.inputs)) return this.unresolved(resource);
+    const made = this.#settings.made?.get(keyOf(resource));
+    if (made !== undefined) return this.#outcome(resource, made.reference, made.built, made);
     if (contextOf(resource) === pageContext) await preparePage(this.#settings.workspace.root, this.#settings.log);
     if (resource.inputs["skipPush"] === true)
       throw new Error(`image "${resource.name}" has skipPush, but without a push it has no digest; remove skipPush`);
@@ -155,7 +166,11 @@ export class ImageProvider {
     built: boolean,
     details?: Pick<ImageResult, "fault" | "unpushed">,
   ): Outcome {
-    this.results.push({ name: resource.name, reference, built, ...details });
+    const result = { name: resource.name, reference, built, ...details };
+    this.results.push(result);
+    const { preview, loadsInto } = this.#settings;
+    const isInCluster = !built && loadsInto === undefined && typeof resource.inputs["registryNamespace"] === "string";
+    if (reference !== undefined && (!preview || isInCluster)) this.made.set(keyOf(resource), result);
     const imageName = resource.inputs["imageName"];
     const baseImageName = typeof imageName === "string" ? withoutTag(imageName) : unknown;
     // A command returns the reference as its output.

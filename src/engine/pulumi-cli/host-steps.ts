@@ -28,7 +28,7 @@ export function openHostSteps(onStack: OnStack, exported: string, settings: Pulu
     },
     runOwnSteps: async () => {
       const session = await settings.session();
-      if (!hasNoSteps || session.offNodes !== undefined) return;
+      if (!hasNoSteps || session.skipsHosts === true) return;
       if (kubeconfig === undefined && (await settings.needsSshConfig?.()) !== true) return;
       settings.log("the host steps run with ssh, as Pulumi's provider does not read your SSH configuration");
       kubeconfig = await runHostSteps(session);

@@ -1,5 +1,5 @@
 import { shellQuote } from "../../plan/util/index.ts";
-import type { CheckedStack } from "./check-stack.ts";
+import type { PulumiPlan } from "./pulumi-plan.ts";
 import type { OnStack } from "./pulumi-stack.ts";
 import { parseState } from "./pulumi-state.ts";
 
@@ -14,7 +14,7 @@ export async function refuseProtectedRemovals(
   onStack: OnStack,
   stack: string,
   exported: string,
-  { resources }: CheckedStack,
+  { resources }: PulumiPlan,
   flags: readonly string[],
 ): Promise<void> {
   const declared = new Set(resources.map(({ urn }) => urn));

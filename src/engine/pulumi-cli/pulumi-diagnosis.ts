@@ -2,6 +2,7 @@ import { defaultProgressSeconds } from "../../plan/services/index.ts";
 import { repeatDuring } from "../../system/concurrency.ts";
 import { maskSecrets } from "../../system/secret-values.ts";
 import { subjectOf } from "../diagnosis/cause.ts";
+import type { Diagnosis } from "../diagnosis/diagnose.ts";
 import type { Pull } from "../diagnosis/pulls.ts";
 import { pullText } from "../diagnosis/rollout-pulls.ts";
 import { isFailure, RolloutWatch } from "../diagnosis/rollout-watch.ts";
@@ -36,7 +37,7 @@ export async function diagnoseDuring<Result extends { readonly failure: string |
   read: () => Promise<readonly KubeObject[]>,
   { kubectl, services = new Map(), log }: Pick<WaitSettings, "kubectl" | "services" | "log">,
   delayedBefore: readonly KubeObject[] = [],
-): Promise<{ result: Result; lines: string[]; failed: KubeObject[]; delayed: KubeObject[] }> {
+): Promise<{ result: Result; diagnoses: readonly Diagnosis[]; failed: KubeObject[]; delayed: KubeObject[] }> {
   const watch = new RolloutWatch({ kubectl, services });
   const idleSince = new Map<unknown, number>();
   const unreadySince = new Map<string, number>();
@@ -89,7 +90,7 @@ export async function diagnoseDuring<Result extends { readonly failure: string |
   const last = result.failure === undefined ? undefined : await observe(true).catch(() => undefined);
   return {
     result,
-    lines: (last?.diagnoses ?? []).flatMap(({ lines }) => lines).map(maskSecrets),
+    diagnoses: last?.diagnoses ?? [],
     failed: last?.failed ?? [],
     delayed: last?.delayed ?? [],
   };

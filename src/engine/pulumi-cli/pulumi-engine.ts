@@ -2,12 +2,21 @@ import { checkedVariable } from "../../config/runner.ts";
 import { serviceState, stopService } from "../../local/background-service.ts";
 import { dockerHost } from "../../local/tools.ts";
 import { expectedClusterId } from "../../program/cluster/cluster-identity.ts";
-import type { ConfirmDeletion, Engine, Outputs, RemovalGuard, UpOptions } from "../engine.ts";
+import type {
+  ConfirmDeletion,
+  Engine,
+  Outputs,
+  PreviewOptions,
+  RemovalGuard,
+  WriteOptions,
+  Written,
+} from "../engine.ts";
 import { stackAccess } from "../kubernetes/cluster-access.ts";
 import type { Stack } from "../stack-file/load-stack.ts";
 import type { Target } from "../targets.ts";
 import { openPulumi, type Pulumi } from "./pulumi-cli.ts";
 import type { PulumiSettings } from "./pulumi-stack.ts";
+import type { CliPlan } from "./pulumi-up.ts";
 import { givenKubeconfig } from "../../config/program-record.ts";
 import { contextVariable, missedDaemon } from "../../local/docker-context.ts";
 import { withLoginFile } from "../../config/tenant.ts";
@@ -19,28 +28,48 @@ export interface PulumiEngineSettings extends Omit<PulumiSettings, "stack" | "re
 }
 
 /** Runs the program with the Pulumi CLI. */
-export class PulumiEngine implements Engine {
+export class PulumiEngine implements Engine<CliPlan> {
   readonly #settings: PulumiEngineSettings;
+  /** The stack that `plan` has opened. */
+  #planned: Promise<Pulumi> | undefined;
+  /** Whether a Docker daemon is started only for a preview. */
+  #stopsDocker = false;
 
   constructor(settings: PulumiEngineSettings) {
     this.#settings = settings;
   }
 
-  async up(hooks: UpOptions): Promise<{ outputs: Outputs }> {
-    await hooks.ready;
-    const cli = await this.#open({ env: await this.#dockerEnv() });
-    return { outputs: await cli.up(this.#settings.targets, hooks) };
+  async plan(preview?: PreviewOptions): Promise<CliPlan> {
+    const readOnly = preview !== undefined;
+    this.#stopsDocker = readOnly && serviceState("docker") !== "running";
+    this.#planned = this.#open({ env: await this.#dockerEnv(), readOnly });
+    return (await this.#deployer()).plan(preview);
   }
 
-  async preview(json: boolean, expectsNoChange = false): Promise<undefined> {
-    // A Docker daemon that is started only for this preview is stopped afterwards.
-    const hadDocker = serviceState("docker") === "running";
-    try {
-      const cli = await this.#open({ env: await this.#dockerEnv(), readOnly: true });
-      await cli.preview(json, this.#settings.targets, expectsNoChange);
-    } finally {
-      if (!hadDocker) await stopService("docker");
-    }
+  async show(plan: CliPlan, preview: PreviewOptions): Promise<object | undefined> {
+    return (await this.#deployer()).show(plan, preview);
+  }
+
+  async runHostSteps(plan: CliPlan): Promise<CliPlan> {
+    return (await this.#deployer()).runHostSteps(plan);
+  }
+
+  async compare(plan: CliPlan): Promise<CliPlan> {
+    return (await this.#deployer()).compare(plan);
+  }
+
+  async write(plan: CliPlan, options: WriteOptions): Promise<Written> {
+    return (await this.#deployer()).write(plan, options);
+  }
+
+  async #deployer(): Promise<ReturnType<Pulumi["deployer"]>> {
+    return (await (this.#planned ?? this.#open({}))).deployer(this.#settings.targets);
+  }
+
+  /** Removes what only a preview has needed. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    (await this.#planned?.catch(() => undefined))?.[Symbol.dispose]();
+    if (this.#stopsDocker) await stopService("docker");
   }
 
   async outputs(showsSecrets: boolean): Promise<Outputs> {

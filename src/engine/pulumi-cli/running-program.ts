@@ -1,7 +1,7 @@
 import { list } from "../../plan/util/index.ts";
 import type { ProgramMessage } from "../../program/supervisor.ts";
 import { ExitError } from "../../system/errors.ts";
-import type { UpOptions } from "../engine.ts";
+import type { Deployer, WriteOptions, Written } from "../engine.ts";
 import { liveEntry } from "../inventory/adopt.ts";
 import { refusedExitCode } from "../inventory/data-guards.ts";
 import { keepClaims } from "../inventory/keep-claims.ts";
@@ -9,7 +9,7 @@ import { isOurs } from "../inventory/stack-home.ts";
 import { repeatJob } from "../planner/failed-jobs.ts";
 import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
 import type { Session } from "../session/session.ts";
-import { type CheckedStack, checkStack, findWorkloads, type PulumiRun } from "./check-stack.ts";
+import { type PulumiPlan, compareForPulumi, findWorkloads, planPulumiRun, type PulumiRun } from "./pulumi-plan.ts";
 import { reportChecks, supervise } from "./supervise.ts";
 import type { RunAnnotations } from "../../program/run-annotations.ts";
 import { annotationsFor, nameOf } from "./annotate-run.ts";
@@ -24,33 +24,34 @@ export interface RunningProgram extends PulumiRun {
   readonly messages: AsyncIterable<ProgramMessage>;
 }
 
-/** Checks the run of a program, and lets it continue. @throws with what is refused */
-export async function checkProgram(session: Session, program: RunningProgram): Promise<void> {
-  const checked = await checkStack(session, program);
-  refuseTransfers(checked);
-  warnAboutReruns(session, checked);
-  await reportChecks(session, checked);
-  program.proceed(annotationsFor(checked.cluster?.plan.changes ?? [], false, checked.cluster?.inventory !== undefined));
+/** Plans the run of a program, and lets it continue. Its write is Pulumi's, which ends as in quorum's own `up` of the Pulumi CLI. */
+export function runningDeployer(session: Session, program: RunningProgram): Deployer<PulumiPlan> {
+  return {
+    plan: async () => withTransfers(await planPulumiRun(session, program)),
+    compare: async (plan) => withTransfers(await compareForPulumi(session, plan, program)),
+    show: async (plan) => {
+      warnAboutReruns(session, plan);
+      await reportChecks(session, plan);
+      program.proceed(annotationsFor(plan.cluster?.plan.changes ?? [], false, plan.cluster?.inventory !== undefined));
+      return undefined;
+    },
+    write: (plan, options) => superviseProgram(session, program, plan, options),
+  };
 }
 
-/** Checks the run of a program, lets it continue, and ends it as quorum's own `up` of the Pulumi CLI. */
-export async function superviseProgram(
+async function superviseProgram(
   session: Session,
   program: RunningProgram,
-  { beforeWrite, onRollout, history }: UpOptions,
-): Promise<{ readonly isPartial: boolean }> {
-  await using checked = await checkStack(session, program);
-  refuseTransfers(checked);
+  checked: PulumiPlan,
+  options: WriteOptions,
+): Promise<Written> {
   warnAboutReruns(session, checked);
   const { cluster } = checked;
-  if (cluster !== undefined)
-    await beforeWrite?.({ ...checked, kubectl: cluster.kubectl, changes: cluster.plan.changes });
   if (cluster !== undefined) await repeatPlatformJobs(session, cluster);
   let built: readonly string[] = [];
-  const earlier = await history?.();
-  const isStale = cluster?.inventory !== undefined || Object.keys(earlier?.unproven ?? {}).length > 0;
-  const supervised = { ...session, onRollout, history: () => Promise.resolve(earlier), lacksTimeoutOption: true };
-  await supervise(supervised, checked, async (report, stuck) => {
+  const isStale = cluster?.inventory !== undefined || Object.keys(options.history?.unproven ?? {}).length > 0;
+  const supervised = { ...session, lacksTimeoutOption: true };
+  const oldConnections = await supervise(supervised, checked, options, async (report, stuck) => {
     stuck?.addEventListener("abort", program.stop);
     program.proceed(annotationsFor(cluster?.plan.changes ?? [], true, isStale));
     const failure = "pulumi up has failed";
@@ -68,24 +69,25 @@ export async function superviseProgram(
     session.log(
       `warning: the pods of ${list(unwritten.map(nameOf))} are not as the stack file has them, because of --target or a change that Pulumi's state lacks; to deploy them, run npx quorum up --stack ${session.config.stack}`,
     );
-  return { isPartial: unwritten.length > 0 };
+  return { outputs: {}, isPartial: unwritten.length > 0, oldConnections };
 }
 
 /** A program cannot tell whether `--target` includes the new workload, so it must not stop the old one. */
-function refuseTransfers({ cluster }: CheckedStack): void {
-  const { replaced = [] } = cluster?.plan ?? {};
-  if (replaced.length === 0) return;
-  throw new ExitError(
+function withTransfers(plan: PulumiPlan): PulumiPlan {
+  const { replaced = [] } = plan.cluster?.plan ?? {};
+  if (replaced.length === 0) return plan;
+  const failure = new ExitError(
     `another workload gets the volume of ${list(replaced.map(identityOf).map(describe))}, which must stop first, so no object was changed; deploy this change with npx quorum up`,
     refusedExitCode,
   );
+  return { ...plan, cluster: undefined, failure };
 }
 
 /**
  * A program cannot remove a failed Job from Pulumi's state.
  * Whether it gets a new name is only known once its image is built.
  */
-function warnAboutReruns({ log }: Session, { cluster }: CheckedStack): void {
+function warnAboutReruns({ log }: Session, { cluster }: PulumiPlan): void {
   for (const name of (cluster?.plan.reruns ?? []).flatMap((rerun) => rerun.name ?? []))
     log(
       `warning: the settings of the failed job ${name} have changed, but pulumi up only runs it again if what it executes has changed; otherwise, use npx quorum job run ${name}`,
@@ -95,7 +97,7 @@ function warnAboutReruns({ log }: Session, { cluster }: CheckedStack): void {
 /** The new Job has the name of the failed one, so Pulumi's state stays right, and its provider waits for it. */
 async function repeatPlatformJobs(
   { log, timeoutSeconds }: Session,
-  { kubectl, plan }: NonNullable<CheckedStack["cluster"]>,
+  { kubectl, plan }: NonNullable<PulumiPlan["cluster"]>,
 ): Promise<void> {
   for (const { failed } of (plan.reruns ?? []).filter(({ name }) => name === undefined)) {
     log(`${describe(identityOf(failed))} has failed, and runs again`);
@@ -105,7 +107,7 @@ async function repeatPlatformJobs(
 
 async function keepRemovedClaims(
   session: Session,
-  { cluster, objects }: CheckedStack,
+  { cluster, objects }: PulumiPlan,
   declared: ReadonlySet<string>,
 ): Promise<void> {
   if (cluster === undefined) return;

@@ -4,7 +4,7 @@ import type { ChangePlan } from "../planner/changes.ts";
 import { identityOf, keyOf, type ObjectIdentity } from "../runtime/objects.ts";
 import { unknown } from "../runtime/registration.ts";
 import type { Evaluation } from "../session/session.ts";
-import type { CheckedStack } from "./check-stack.ts";
+import type { PulumiPlan } from "./pulumi-plan.ts";
 import { parseState, type StateResource } from "./pulumi-state.ts";
 import { userResources } from "../runtime/user-resources.ts";
 
@@ -57,7 +57,7 @@ export function mislabelledJobs(exported: string): string[] {
  *
  * @param refreshes whether the preview reads the cluster, where a Job that has succeeded may be deleted by now
  */
-export function excludedFlags(exported: string, { resources, cluster }: CheckedStack, refreshes: boolean): string[] {
+export function excludedFlags(exported: string, { resources, cluster }: PulumiPlan, refreshes: boolean): string[] {
   const declared = new Set(resources.map(({ urn }) => urn));
   const isPinned = ({ urn, parent = "" }: StateResource) =>
     parent.includes("quorum:image:AppImage::") && declared.has(parent) && !declared.has(urn);

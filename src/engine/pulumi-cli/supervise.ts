@@ -1,12 +1,13 @@
 import { list } from "../../plan/util/index.ts";
-import type { Rollout } from "../engine.ts";
+import type { Rollout, WriteOptions } from "../engine.ts";
 import { handToPulumi, isApplied, replaceAll } from "../inventory/adopt.ts";
 import { stopReplaced } from "../inventory/data-guards.ts";
 import { findLosses, warnOfLosses } from "../inventory/data-loss.ts";
 import { readInventory } from "../inventory/inventory.ts";
+import { LeaseLostError } from "../inventory/lease.ts";
 import { isForeign } from "../inventory/stack-home.ts";
 import { withoutKubectlFields } from "../inventory/kubectl-fields.ts";
-import { type Kubectl, type KubectlTarget, LiveObjects } from "../kubernetes/kubectl.ts";
+import { type Kubectl, type KubectlTarget, LiveObjects, NoResponseError } from "../kubernetes/kubectl.ts";
 import { rollsBack } from "../kubernetes/last-good.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
 import { managesGeneratedLabels, withUnmanagedLabels } from "../planner/one-off.ts";
@@ -15,17 +16,19 @@ import { deleteUnstarted } from "../planner/unstarted-migrations.ts";
 import { identityOf, type KubeObject } from "../runtime/objects.ts";
 import { unknown } from "../runtime/registration.ts";
 import { openCluster, type Session } from "../session/session.ts";
-import { type CheckedStack, findWorkloads } from "./check-stack.ts";
+import { type PulumiPlan, findWorkloads } from "./pulumi-plan.ts";
 import { diagnoseDuring } from "./pulumi-diagnosis.ts";
 import { pulumiWriter, resumeAutoscaled } from "./pulumi-writer.ts";
-import { closeConnections, keepConnections } from "../rollout/old-connections.ts";
+import { findCopies, keepConnections } from "../rollout/old-connections.ts";
 import { deletedOf } from "../inventory/removals.ts";
-import { Interrupted } from "../../system/errors.ts";
+import { asFailure, Interrupted } from "../../system/errors.ts";
 import { skipsAwait } from "./annotate-run.ts";
+import type { Diagnosis } from "../diagnosis/diagnose.ts";
+import { NotReadyError, type RolloutFailure } from "../rollout/not-ready.ts";
 import { guardSettings, RolloutGuard } from "../rollout/rollout-guard.ts";
 
 /** Prints what a preview of Pulumi's does not show: fields from kubectl, and data that are deleted with their objects. */
-export async function reportChecks({ log }: Session, { cluster }: CheckedStack): Promise<void> {
+export async function reportChecks({ log }: Session, { cluster }: PulumiPlan): Promise<void> {
   if (cluster === undefined) return;
   for (const line of kubectlFieldsLines(cluster.plan)) log(line);
   warnOfLosses("up", await findLosses(cluster.kubectl, cluster.plan), log);
@@ -48,34 +51,32 @@ export interface PulumiResult {
  * failing pods, waits until the workloads are available, and rolls back those that the run has broken.
  *
  * @param write reports the images once Pulumi has built them
+ * @returns the copies of policies that keep the connections of old pods open
  * @throws if Pulumi fails, or a workload does
  */
 export async function supervise(
   session: Session,
-  checked: CheckedStack,
+  checked: PulumiPlan,
+  { history, earlierMigrations = [], onRollout }: WriteOptions,
   write: (report: (images: readonly string[]) => Promise<void>, stuck?: AbortSignal) => Promise<PulumiResult>,
-): Promise<void> {
+): Promise<KubeObject[]> {
   const { cluster, objects } = checked;
   const { timeoutSeconds, log } = session;
   const { changes = [] } = cluster?.plan ?? {};
   const awaited = (cluster === undefined ? objects : changes.map(({ desired }) => desired)).map(({ object }) => object);
   if (cluster === undefined) {
-    const { failure, access } = await write(async (images) => session.onRollout?.(rolloutOf(checked, images)));
-    if (access === undefined) return refuseFailure([failure]);
-    const kubectl = await openCluster(session, access);
-    const settings = { ...guardSettings(session, access), kubectl, writer: pulumiWriter(kubectl) };
-    const guard = await RolloutGuard.start({ changes: [], removals: [] }, settings);
-    return refuseFailure([failure, await checkWorkloads(guard, kubectl, awaited, failure)]);
+    const { failure, access } = await write(async (images) => onRollout?.(rolloutOf(checked, images)));
+    refuseFailure(failure, [], access && (await checkNewCluster(session, access, awaited, failure)));
+    return [];
   }
   const { kubectl, plan, inventory } = cluster;
   const guard = await RolloutGuard.start(plan, {
     ...guardSettings(session, cluster.access),
     kubectl,
-    history: await session.history?.(),
+    history,
     writer: pulumiWriter(kubectl),
   });
-  const report = async (images?: readonly string[]) =>
-    session.onRollout?.({ ...rolloutOf(checked, images), record: guard });
+  const report = async (images?: readonly string[]) => onRollout?.({ ...rolloutOf(checked, images), record: guard });
   // A run that is interrupted before it knows its images may still have changed these workloads.
   if (Object.keys(guard.unproven).length > 0) await report();
   for (const line of kubectlFieldsLines(plan)) log(line);
@@ -85,7 +86,7 @@ export async function supervise(
       transfer: handToPulumi,
       isLeft: (live) => isApplied(live) && !isForeign(live.metadata.labels, cluster.home),
     });
-  await deleteUnstarted(session, kubectl, cluster.earlier, plan);
+  await deleteUnstarted(session, kubectl, earlierMigrations, plan);
   await keepConnections(kubectl, changes, deletedOf(plan.removals));
   await resumeAutoscaled(kubectl, changes);
   await stopReplaced(plan.replaced ?? [], { kubectl, timeoutSeconds, log });
@@ -103,7 +104,7 @@ export async function supervise(
     log(`${delayedLine(run.delayed)}; Pulumi runs again`);
     run = await runPulumi(run.delayed);
   }
-  const { result, lines: causes, failed } = run;
+  const { result, diagnoses, failed } = run;
   if (isDelayed())
     throw new Error(
       `${result.failure}\n${delayedLine(run.delayed)}; nothing is rolled back, and the same command continues the deployment`,
@@ -116,22 +117,51 @@ export async function supervise(
       await replaceAll(kubectl, await kubectl.get([identityOf(object)]), { transfer, isLeft: () => true });
     }
   const broken = await checkWorkloads(guard, kubectl, awaited, result.failure, failed);
-  refuseFailure([result.failure, ...causes.filter((line) => broken?.includes(line) !== true), broken]);
-  await closeConnections(
-    changes.map(({ object }) => object),
-    { kubectl, log, timeoutSeconds },
-  );
+  refuseFailure(result.failure, diagnoses, broken);
   // From now on Pulumi's state counts, and the inventory would give the direct engine an outdated view of the stack.
   if (inventory !== undefined) await kubectl.remove([identityOf(inventory)], timeoutSeconds);
   await guard.finish();
+  return findCopies(
+    kubectl,
+    changes.map(({ object }) => object),
+  );
+}
+
+async function checkNewCluster(
+  session: Session,
+  access: KubectlTarget,
+  desired: readonly KubeObject[],
+  failure: string | undefined,
+): Promise<RolloutFailure | undefined> {
+  const kubectl = await openCluster(session, access);
+  const settings = { ...guardSettings(session, access), kubectl, writer: pulumiWriter(kubectl) };
+  return checkWorkloads(await RolloutGuard.start({ changes: [], removals: [] }, settings), kubectl, desired, failure);
 }
 
 const delayedLine = (delayed: readonly KubeObject[]): string =>
   `pulls of images have used up the time that Pulumi's provider waits for ${list(delayed.map(({ metadata }) => metadata.name))}`;
 
-function refuseFailure(lines: readonly (string | undefined)[]): void {
-  const given = lines.filter((line) => line !== undefined);
-  if (given.length > 0) throw new Error(given.join("\n"));
+/**
+ * @param ofPulumi undefined if its run has succeeded
+ * @param diagnoses of the workloads that were not ready when it ended
+ */
+function refuseFailure(
+  ofPulumi: string | undefined,
+  diagnoses: readonly Diagnosis[],
+  broken: RolloutFailure | undefined,
+): void {
+  if (ofPulumi === undefined && broken === undefined) return;
+  const { causes = [], objects = [] } = broken ?? {};
+  const others = diagnoses.filter(
+    ({ name }) => !causes.some((cause) => typeof cause !== "string" && cause.name === name),
+  );
+  const heading = ofPulumi === undefined ? broken?.heading : undefined;
+  throw new NotReadyError({
+    ...broken,
+    objects,
+    heading,
+    causes: [...(ofPulumi === undefined ? [] : [ofPulumi]), ...others, ...causes],
+  });
 }
 
 /**
@@ -146,7 +176,7 @@ async function checkWorkloads(
   desired: readonly KubeObject[],
   failure: string | undefined,
   givenUp: readonly KubeObject[] = [],
-): Promise<string | undefined> {
+): Promise<RolloutFailure | undefined> {
   const objects = desired.map(identityOf);
   // A live workload may have this annotation only because it was down before the run.
   const skipped = new LiveObjects(desired.filter(skipsAwait));
@@ -155,17 +185,18 @@ async function checkWorkloads(
   try {
     const workloads = await kubectl.get(objects.filter(({ kind }) => servingKinds.has(kind)));
     guard.noteWritten(workloads);
-    if (!givenUp.every(rollsBack)) return (await guard.rollBack(givenUp)).join("\n") || undefined;
+    if (!givenUp.every(rollsBack)) return (await guard.rollBack({ objects: givenUp, causes: [] })).failure;
     await guard.wait(workloads.filter(isAwaited), { givenUp });
     return undefined;
   } catch (error) {
-    if (!(error instanceof Error) || error.name === "Interrupted") throw error;
-    return error.message;
+    // Neither says anything about the workloads.
+    if (error instanceof NoResponseError || error instanceof LeaseLostError) throw error;
+    return error instanceof NotReadyError ? error.failure : { objects: [], causes: [asFailure(error).message] };
   }
 }
 
 /** What a run deploys. Fields that depend on a built image do not count as changes, as the release compares its images itself. */
-function rolloutOf({ cluster }: CheckedStack, images: Rollout["images"]): Rollout {
+function rolloutOf({ cluster }: PulumiPlan, images: Rollout["images"]): Rollout {
   const changed = (cluster?.plan.changes ?? []).filter(
     ({ action, object, fields }) =>
       (action === "create" && object.kind !== "Job") || fields.some(({ to }) => to !== unknown),

@@ -1,7 +1,5 @@
-import { type DataLoss, userResource, warnOfLosses } from "../inventory/data-loss.ts";
-import { keyOf } from "../runtime/objects.ts";
+import { type DataLoss, userResource } from "../inventory/data-loss.ts";
 import { userResources } from "../runtime/user-resources.ts";
-import type { PulumiSettings } from "./pulumi-stack.ts";
 import { nameOf, neededBy, type StateResource } from "./pulumi-state.ts";
 import { identityIn } from "./state-objects.ts";
 import type { PreviewedSteps } from "./preview-steps.ts";
@@ -42,17 +40,4 @@ export async function lossesOfUp(
 export function lossesOfDown(state: readonly StateResource[]): DataLoss[] {
   const kept = neededBy(state, ({ protect }) => protect === true);
   return deletable(state).flatMap((resource) => (kept.has(resource.urn) ? [] : lossOf(resource)));
-}
-
-/** Asks one question about the user's resources and the data in the cluster. If no one is asked, it lists the user's resources. */
-export async function confirmLosses(
-  command: "up" | "down",
-  { confirm, log }: PulumiSettings,
-  ofUser: readonly DataLoss[],
-  findInCluster: () => Promise<readonly DataLoss[]>,
-): Promise<void> {
-  if (confirm === undefined) return warnOfLosses(command, ofUser, log);
-  const inCluster = await findInCluster();
-  const listed = new Set(inCluster.map(({ object }) => keyOf(object)));
-  await confirm([...inCluster, ...ofUser.filter(({ object }) => !listed.has(keyOf(object)))]);
 }

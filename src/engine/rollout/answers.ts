@@ -9,6 +9,7 @@ import { newestFirst, podsOf, readyContainers, revisionOf, selects } from "../ku
 import type { ObjectChange } from "../planner/changes.ts";
 import { identityOf, keyOf, type KubeObject, commonNamespace } from "../runtime/objects.ts";
 import { ApiError } from "../../system/kube-api/api-error.ts";
+import { connectedTime } from "../../system/kube-api/outage-wait.ts";
 
 /** A workload whose pods answered before the run. */
 interface Watched {
@@ -107,9 +108,9 @@ export class AnswerWatch {
       const isFailing = status === undefined || status >= 500;
       const [since, seconds] =
         status === undefined
-          ? [(watched.silentSince ??= performance.now()), silentSeconds]
-          : [(watched.failingSince ??= performance.now()), failingSeconds];
-      if (isFailing && performance.now() - since < seconds * 1000) return [{ object, reason }];
+          ? [(watched.silentSince ??= connectedTime()), silentSeconds]
+          : [(watched.failingSince ??= connectedTime()), failingSeconds];
+      if (isFailing && connectedTime() - since < seconds * 1000) return [{ object, reason }];
       this.#watched.delete(keyOf(identityOf(object)));
       if (!isFailing) return [];
       if (status === 503 && hasHealthCheck(pod)) {

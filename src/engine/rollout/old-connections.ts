@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type Selector, selects } from "../../plan/objects/index.ts";
 import { listOf, mapOf } from "../../plan/util/index.ts";
 import { pause } from "../../system/process.ts";
-import type { Kubectl, ResourceType } from "../kubernetes/kubectl.ts";
+import { hasReason, type Kubectl, type ResourceType } from "../kubernetes/kubectl.ts";
 import { hasEnded, specOf } from "../kubernetes/live-fields.ts";
 import { getPermitted } from "../kubernetes/read-objects.ts";
 import { groupOf, identityOf, type KubeObject, type ObjectIdentity, ownersOf } from "../runtime/objects.ts";
@@ -142,20 +142,21 @@ export async function findCopies(kubectl: Kubectl, objects: readonly KubeObject[
   return copies.filter((copy) => policies.some((policy) => owns(policy, copy)));
 }
 
-/** Deletes the copies of the policies among these objects, once the pods that their finished rollout has replaced are gone. */
+/** Deletes copies of policies, once the pods that a finished rollout has replaced are gone. It needs no Lease. */
 export async function closeConnections(
-  objects: readonly KubeObject[],
+  copies: readonly KubeObject[],
   { kubectl, log, timeoutSeconds }: Pick<WaitSettings, "kubectl" | "log" | "timeoutSeconds">,
-  stays: (copy: KubeObject) => boolean = () => false,
 ): Promise<void> {
-  const copies = (await findCopies(kubectl, objects)).filter((copy) => !stays(copy));
   if (copies.length === 0) return;
   const ends = performance.now() + timeoutSeconds * 1000;
   // The timestamp is the end of the grace period. A pod on a node that is off stays for longer.
-  const isStopping = (pod: KubeObject) =>
-    !hasEnded(pod) && Date.parse(pod.metadata.deletionTimestamp ?? "") > Date.now();
-  let old = (await podsBeside(kubectl, copies)).filter(isStopping);
-  if (old.length > 0) log("waiting for the old pods to stop, before their connections are closed");
+  const secondsLeft = ({ metadata }: KubeObject) => (Date.parse(metadata.deletionTimestamp ?? "") - Date.now()) / 1000;
+  const isStopping = (pod: KubeObject) => !hasEnded(pod) && secondsLeft(pod) > 0;
+  let old = (await podsBeside(kubectl, copies)).filter(isStopping).sort((a, b) => secondsLeft(b) - secondsLeft(a));
+  if (old[0] !== undefined)
+    log(
+      `waiting for the old pods to stop, before their connections are closed: ${old[0].metadata.name} has up to ${Math.ceil(secondsLeft(old[0]))} s`,
+    );
   while (old[0] !== undefined) {
     if (performance.now() > ends)
       return log(
@@ -164,7 +165,14 @@ export async function closeConnections(
     await pause(1000);
     old = (await kubectl.get(old.map(identityOf))).filter(isStopping);
   }
-  await kubectl.remove(copies.map(identityOf), timeoutSeconds);
+  // A later run may have deleted a copy, and made its own with the same name.
+  const remove = (copy: KubeObject) =>
+    kubectl
+      .delete(copy, copy.metadata, { preconditions: { uid: String(copy.metadata["uid"]) } })
+      .catch((error: unknown) => {
+        if (!hasReason(error, "Conflict")) throw error;
+      });
+  await Promise.all(copies.map(remove));
 }
 
 async function podsBeside(kubectl: Kubectl, objects: readonly KubeObject[]): Promise<KubeObject[]> {

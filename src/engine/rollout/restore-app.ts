@@ -7,7 +7,7 @@ import { removeBadPods, type RollbackSettings } from "./rollback.ts";
 import { deletedOf } from "../inventory/removals.ts";
 import { hasUnknown } from "../runtime/registration.ts";
 import { LiveObjects } from "../kubernetes/kubectl.ts";
-import { closeConnections, keepConnections } from "./old-connections.ts";
+import { closeConnections, findCopies, keepConnections } from "./old-connections.ts";
 import { servingKinds, specOf, templateOf } from "../kubernetes/live-fields.ts";
 
 /** The second part of an automatic rollback. */
@@ -32,7 +32,6 @@ export async function restoreApp(run: Omit<FailedRun, "live">, settings: Rollbac
   const { applied, removed, held, claims } = planRestore({ ...run, live });
   const remove = async (objects: readonly KubeObject[]) => (objects.length === 0 ? [] : writer.remove(objects));
 
-  settings.assertLease?.();
   const changes = released.map((object) => ({ object, live: live.find(identityOf(object)) }));
   await keepConnections(kubectl, changes, removed.map(identityOf));
   const left = await remove(removed.filter(({ kind }) => activeKinds.has(kind)));
@@ -48,18 +47,20 @@ export async function restoreApp(run: Omit<FailedRun, "live">, settings: Rollbac
   }
 
   const cleanUp = async (): Promise<string[]> => {
-    settings.assertLease?.();
     const pods = await remove(removed.filter(({ kind }) => servingKinds.has(kind)));
     const rest = await remove(removed.filter(({ kind }) => !servingKinds.has(kind) && !activeKinds.has(kind)));
     // What stays may need the connections of either release. A policy names it by a label, or at the end of its identity in the mesh.
-    await closeConnections(released, settings, (copy) =>
-      stringsIn(specOf(copy)).some(({ text }) => held.has(basename(text))),
-    );
+    const stays = (copy: KubeObject) => stringsIn(specOf(copy)).some(({ text }) => held.has(basename(text)));
+    const copies = (await findCopies(kubectl, released)).filter((copy) => !stays(copy));
+    await closeConnections(copies, { ...settings, timeoutSeconds: Math.min(settings.timeoutSeconds, closingSeconds) });
     const names = new Set([...left, ...pods, ...rest].map((object) => memberOf(object) || object.metadata.name));
     return names.size === 0 ? [] : [`the new objects of ${list([...names])} stay, unused`];
   };
   return { workloads, held: new Set(held.keys()), exceptions: [...held.values(), ...claims], cleanUp };
 }
+
+/** A failed run holds the Lease while it waits for its pods to stop, and the fix may be waiting. */
+const closingSeconds = 60;
 
 /** Added objects of these kinds go first, as they would take requests, change replicas, or run the rejected code. */
 const activeKinds = new Set([

@@ -3,7 +3,8 @@ import { claimUsers } from "../../plan/workloads/index.ts";
 import { type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
 import { contentOf, followsRelease, type GoodState, rollsBack, servingTemplate } from "../kubernetes/last-good.ts";
 import { describe, identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
-import { retryAdvice, type WaitSettings, waitUntilReady } from "./wait.ts";
+import { factLines, NotReadyError } from "./not-ready.ts";
+import { type WaitSettings, waitUntilReady } from "./wait.ts";
 import { type LivePodTemplate, templateOf, statusOf } from "../kubernetes/live-fields.ts";
 import type { RollbackWriter } from "./rollback-writer.ts";
 import { Interrupted } from "../../system/errors.ts";
@@ -32,7 +33,6 @@ export async function revertWorkloads(objects: readonly KubeObject[], settings: 
   const workloads: Reverted["workloads"][number][] = [];
   const refusals: string[] = [];
   for (const workload of [...failed, ...(await othersOfRelease(failed, settings))]) {
-    settings.assertLease?.();
     const goodState = await lastGood(workload, settings);
     const refusal = typeof goodState === "string" ? goodState : downgradeOf(workload, goodState.template);
     if (refusal !== undefined || typeof goodState === "string") {
@@ -62,7 +62,7 @@ export function awaitReverted(
   return waitUntilReady([workload], settings).then(
     () => ({
       isReady: true,
-      line: `${nameOf(workload)} was rolled back to ${revision} and is ready; the change is not deployed, so fix it and ${retryAdvice(settings.restores)}`,
+      line: `${nameOf(workload)} was rolled back to ${revision} and is ready`,
     }),
     (error: unknown) => ({ isReady: false, line: failureLine(workload, error) }),
   );
@@ -70,7 +70,8 @@ export function awaitReverted(
 
 function failureLine(workload: KubeObject, error: unknown): string {
   if (!(error instanceof Error) || error instanceof Interrupted) throw error;
-  return `${nameOf(workload)} could not be rolled back to its last working revision: ${error.message}`;
+  const reason = error instanceof NotReadyError ? factLines(error.failure).join("\n") : error.message;
+  return `${nameOf(workload)} could not be rolled back to its last working revision: ${reason}`;
 }
 
 const nameOf = (workload: KubeObject): string => describe(identityOf(workload));

@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { list, withoutKeys } from "../../plan/util/index.ts";
 import { identityOf, keyOfObject, type KubeObject } from "../runtime/objects.ts";
-import { NotReadyError, type WaitSettings, waitUntilReady } from "./wait.ts";
+import { causeLines, NotReadyError, type RolloutFailure } from "./not-ready.ts";
+import { type WaitSettings, waitUntilReady } from "./wait.ts";
 import type { VisitorRequest } from "../diagnosis/visitor-requests.ts";
 import { isWorkOnHosts, type RolloutRecord, type Unproven } from "../session/release-history.ts";
 import type { Session } from "../session/session.ts";
@@ -16,7 +17,6 @@ import { PageCheck, servesSite } from "./page-check.ts";
 import { LiveObjects } from "../kubernetes/kubectl.ts";
 import { servingKinds, templateOf } from "../kubernetes/live-fields.ts";
 import { readinessOf } from "../kubernetes/readiness.ts";
-import { NoResponseError } from "../../system/kube-api/api-error.ts";
 import { undoRun, type UndoSettings } from "./undo-run.ts";
 
 export interface GuardSettings extends Omit<UndoSettings, "before"> {
@@ -29,8 +29,7 @@ export function guardSettings(
   session: Session,
   access: KubectlTarget | undefined,
 ): Omit<GuardSettings, "kubectl" | "writer"> {
-  const { log, timeoutSeconds, hasTimeout, lacksTimeoutOption, services, visitors, targets = [] } = session;
-  const offNodes = session.offNodes ?? session.failingNodes;
+  const { log, timeoutSeconds, hasTimeout, lacksTimeoutOption, services, offNodes, visitors, targets = [] } = session;
   return {
     ...{ log, timeoutSeconds, hasTimeout, lacksTimeoutOption, services, offNodes, visitors },
     isTargeted: targets.length > 0,
@@ -52,7 +51,7 @@ export class RolloutGuard implements RolloutRecord {
   readonly #settings: UndoSettings;
   readonly #changed = new Set<string>();
   /** The failures of workloads that were down before a run that restores an app. They end it only once all of it is written. */
-  readonly #deferred: NotReadyError[] = [];
+  readonly #deferred: RolloutFailure[] = [];
   /** Undefined once the pages are checked. */
   #pages: PageCheck | undefined;
   #readyAt = 0;
@@ -125,26 +124,21 @@ export class RolloutGuard implements RolloutRecord {
   /**
    * Waits until those of these objects are ready that the run answers for.
    *
-   * @throws NotReadyError, whose message also lists what was rolled back
+   * @throws NotReadyError, after the rollback
    */
   async wait(objects: readonly KubeObject[], more: Partial<WaitSettings> = {}): Promise<void> {
     const { down, needed } = this.#scope;
-    const given = new Set(this.#deferred.flatMap((error) => error.objects.map(keyOfObject)));
+    const given = new Set(this.#deferred.flatMap((failure) => failure.objects.map(keyOfObject)));
     const awaited = objects.filter(
       (object) => !this.#isBystander(keyOfObject(object)) && !given.has(keyOfObject(object)),
     );
     try {
       await waitUntilReady(awaited, { ...this.#settings, ...more });
     } catch (error) {
-      if (error instanceof NoResponseError && awaited.some(rollsBack))
-        throw new NoResponseError(
-          `${error.message}\nthe rollout continues, and nothing was rolled back; the next up waits for it, and rolls back what has failed`,
-        );
       if (!(error instanceof NotReadyError)) throw error;
-      const isOld = error.objects.map(keyOfObject).every((key) => down.has(key) && !needed.has(key));
-      if (!isOld || this.#settings.history?.restores !== true)
-        throw new NotReadyError([error.message, ...(await this.rollBack(error.objects))].join("\n"), error.objects);
-      this.#deferred.push(error);
+      const isOld = error.failure.objects.map(keyOfObject).every((key) => down.has(key) && !needed.has(key));
+      if (!isOld || this.#settings.history?.restores !== true) throw await this.rollBack(error.failure);
+      this.#deferred.push(error.failure);
       await this.wait(awaited, more);
     }
     this.#readyAt = performance.now();
@@ -165,8 +159,7 @@ export class RolloutGuard implements RolloutRecord {
     );
     const failed =
       suspects.length === 0 ? [] : await this.#settings.kubectl.get(suspects.map(({ object }) => identityOf(object)));
-    const failures = sites.map(({ failure }) => failure);
-    throw new NotReadyError([...failures, ...(await this.rollBack(failed))].join("\n"), failed);
+    throw await this.rollBack({ objects: failed, causes: sites.map(({ failure }) => failure) });
   }
 
   /**
@@ -189,13 +182,22 @@ export class RolloutGuard implements RolloutRecord {
     if (failed.length > 0) this.stillDown = new Map(failed.map((object) => [keyOfObject(object), object]));
     const timeoutSeconds = Math.min(this.#settings.timeoutSeconds, patienceSeconds);
     await warnOfDown(bystanders, { ...this.#settings, timeoutSeconds });
-    if (this.#deferred.length === 0) return;
-    const causes = this.#deferred.map(({ message }) => message);
-    throw new NotReadyError([...causes, `${wereDown(failed)}, so nothing is undone`].join("\n"), failed);
+    const [first] = this.#deferred;
+    if (first === undefined) return;
+    const causes = this.#deferred.flatMap((failure) => failure.causes);
+    const heading = this.#deferred.length === 1 ? first.heading : undefined;
+    throw new NotReadyError({
+      ...first,
+      objects: failed,
+      heading,
+      causes,
+      undone: [`${wereDown(failed)}, so nothing is undone`],
+    });
   }
 
-  /** @returns lines for the user */
-  async rollBack(failed: readonly KubeObject[]): Promise<string[]> {
+  /** @returns the failure, with what was undone */
+  async rollBack(failure: RolloutFailure): Promise<NotReadyError> {
+    const { objects: failed } = failure;
     const run = { plan: this.#plan, scope: this.#scope, unproven: this.unproven, failed };
     const { lines, unproven, returned } = await undoRun(run, { ...this.#settings, answers: undefined });
     [this.unproven, this.returned] = [unproven, returned];
@@ -208,9 +210,10 @@ export class RolloutGuard implements RolloutRecord {
       others.length === 0 ||
       this.#settings.history?.restores !== false
     )
-      return lines;
+      return new NotReadyError({ ...failure, undone: lines });
     const targets = others.map(({ object }) => `--target ${object.kind}/${object.metadata.name}`).join(" ");
-    return [...lines, `${wereDown(already)}; to deploy only the others, add to npx quorum up: ${targets}`];
+    const shortcut = `${wereDown(already)}; to deploy only the others, add to npx quorum up: ${targets}`;
+    return new NotReadyError({ ...failure, undone: lines, advice: undefined, shortcut });
   }
 }
 
@@ -223,8 +226,11 @@ async function warnOfDown(workloads: readonly KubeObject[], settings: WaitSettin
   const quiet = { ...settings, answers: undefined, failsFast: true, onDiagnoses: () => undefined };
   await waitUntilReady(workloads, quiet).catch(async (error: unknown) => {
     if (!(error instanceof NotReadyError)) throw error;
-    settings.log(`warning: ${wereDown(error.objects)}, and this run has not changed that:\n${error.causes}`);
-    const named = error.objects.map(keyOfObject);
+    const { failure } = error;
+    settings.log(
+      [`warning: ${wereDown(failure.objects)}, and this run has not changed that:`, ...causeLines(failure)].join("\n"),
+    );
+    const named = failure.objects.map(keyOfObject);
     await warnOfDown(
       workloads.filter((object) => !named.includes(keyOfObject(object))),
       settings,

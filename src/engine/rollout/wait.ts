@@ -24,9 +24,11 @@ import { podsOf, recentExit } from "../kubernetes/workload-pods.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
 import { isTaskRunning, isTerminal, verboseOnly } from "../../system/progress.ts";
 import type { AnswerWatch } from "./answers.ts";
+import { NotReadyError } from "./not-ready.ts";
 import { reportReady, reportUnready, runsPods } from "./workload-tasks.ts";
 import { WatchedPause } from "../kubernetes/watched-pause.ts";
 import type { OffNodes } from "../kubernetes/off-nodes.ts";
+import { connectedTime } from "../../system/kube-api/outage-wait.ts";
 import { isPostgresCluster } from "../../plan/objects/index.ts";
 
 export interface WaitSettings extends WatchSettings {
@@ -40,8 +42,6 @@ export interface WaitSettings extends WatchSettings {
   readonly restores?: boolean | undefined;
   /** Gets the diagnoses of all unready workloads, every few seconds. @default each new cause is logged */
   readonly onDiagnoses?: ((state: Pick<RolloutState, "diagnoses" | "news">) => void) | undefined;
-  /** Throws if this run no longer holds the stack's lease. */
-  readonly assertLease?: () => void;
   /** Jobs that are observed while waiting for other objects. @default none */
   readonly jobs?: OneOffJobs;
   /** Objects that are not waited for, but whose progress is shown if they have started. @default none */
@@ -54,24 +54,7 @@ export interface WaitSettings extends WatchSettings {
   readonly offNodes?: OffNodes | undefined;
 }
 
-/** Objects that do not become ready; `message` has the reason for each. */
-export class NotReadyError extends Error {
-  /** The objects' state when the wait ended. */
-  readonly objects: readonly KubeObject[];
-  /** The part of the message that has no heading and no advice to run the command again. */
-  readonly causes: string;
-
-  constructor(causes: string, objects: readonly KubeObject[], heading?: string) {
-    // Admission control also repeats values when it rejects a workload's pods.
-    super(maskSecrets(heading === undefined ? causes : `${heading}\n${causes}`));
-    this.name = "NotReadyError";
-    this.objects = objects;
-    this.causes = maskSecrets(causes);
-  }
-}
-
-export const retryAdvice = (restores: boolean | undefined): string =>
-  restores === true ? "try again" : "run up again";
+const retryAdvice = (restores: boolean | undefined): string => (restores === true ? "try again" : "run up again");
 
 const podLookSeconds = 3;
 
@@ -88,7 +71,7 @@ interface Pending {
  */
 export async function waitUntilReady(objects: readonly KubeObject[], settings: WaitSettings): Promise<void> {
   const { kubectl, log, timeoutSeconds } = settings;
-  const started = performance.now();
+  const started = connectedTime();
   const [watch, slow] = [new RolloutWatch(settings), new SlowTerminations()];
   let identities = objects.filter(({ kind }) => hasReadiness(kind)).map(identityOf);
   const workloads = identities.filter(({ kind }) => servingKinds.has(kind));
@@ -109,23 +92,23 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
     return type === "DELETED" || ready || failed;
   });
   while (identities.length > 0) {
-    settings.assertLease?.();
     const live = await pollObjects(identities, pulls, settings);
     if (live.some(({ kind }) => kind === "PersistentVolumeClaim")) context ??= await readContext(kubectl);
     const erring = (await settings.answers?.observe(live)) ?? [];
     const failures = erring.filter(({ failure }) => failure !== undefined);
     for (const { object, reason } of failures) reportUnready(object, "failed", reason);
     if (failures.length > 0)
-      throw new NotReadyError(
-        failures.map(({ failure }) => failure).join("\n"),
-        failures.map(({ object }) => object),
-      );
+      throw new NotReadyError({
+        objects: failures.map(({ object }) => object),
+        causes: failures.flatMap(({ failure }) => failure ?? []),
+        advice: `fix the cause and ${retryAdvice(settings.restores)}`,
+      });
     const lacking = pendingOf(
       live.filter((object) => !erring.some((each) => each.object === object)),
       context,
     );
     const candidates = lacking.map(({ object }) => object);
-    const stranded = (await settings.offNodes?.stranded(kubectl, candidates)) ?? [];
+    const stranded = (await settings.offNodes?.unblock(kubectl, candidates)) ?? [];
     for (const object of stranded) reportUnready(object, "stopped", "a host is off");
     const unready = [...erring, ...lacking.filter(({ object }) => !stranded.includes(object))];
     const isUnready = new Set(unready.map(({ object }) => object));
@@ -150,7 +133,7 @@ export async function waitUntilReady(objects: readonly KubeObject[], settings: W
     const text = waitingFor(withPulls(pending, pulls));
     if (text !== output) verboseOnly(log)(maskSecrets(text));
     output = text;
-    const now = performance.now();
+    const now = connectedTime();
     const awaited = pending.map(({ object }) => object);
     const failed = pending.filter(
       ({ object }) => readinessOf(object, context).failed === true || isGivenUp(object, settings),
@@ -317,18 +300,16 @@ async function notReady(
     (object) => subjectOf(object, services).name,
   );
   const jobs = stuck.map(({ object }) => subjectOf(object, services)).filter(({ key }) => key?.startsWith("jobs."));
-  const heading =
-    stuck.length === 0
-      ? `not ready after ${timeoutSeconds} s; fix the cause${lacksTimeoutOption ? "" : ", or increase --timeout,"} and ${retryAdvice(restores)}:`
-      : `${list(names)} ${names.length === jobs.length ? "failed" : `${names.length === 1 ? "does" : "do"} not become ready`}${failsFast ? "" : `; fix the cause and ${retryAdvice(restores)}`}:`;
-  const lines = [
-    ...diagnoses.flatMap(({ lines }) => lines),
-    ...(await Promise.all(others)),
-    ...jobs.map(({ name }) => `to repeat ${name} without a change: npx quorum job run ${name}`),
-  ];
-  return new NotReadyError(
-    lines.join("\n"),
-    failed.map(({ object }) => object),
-    heading,
-  );
+  const fix = `fix the cause${stuck.length === 0 && !lacksTimeoutOption ? ", or increase --timeout," : ""} and ${retryAdvice(restores)}`;
+  return new NotReadyError({
+    objects: failed.map(({ object }) => object),
+    heading:
+      stuck.length === 0
+        ? `not ready after ${timeoutSeconds} s`
+        : `${list(names)} ${names.length === jobs.length ? "failed" : `${names.length === 1 ? "does" : "do"} not become ready`}`,
+    causes: [...diagnoses, ...(await Promise.all(others))],
+    advice: stuck.length > 0 && failsFast ? undefined : fix,
+    shortcut:
+      jobs[0] && jobs.map(({ name }) => `to repeat ${name} without a change: npx quorum job run ${name}`).join("; "),
+  });
 }

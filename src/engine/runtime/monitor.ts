@@ -7,7 +7,15 @@ import type {
 } from "@pulumi/pulumi/proto/resource_pb.js";
 import { mapValues } from "../../plan/util/index.ts";
 import { computeFix, type CliOnlyRequest, refuseOptions, unsupported } from "./cli-only.ts";
-import { asImage, imageType, createUrn, type Registration, SecretValue, unknown } from "./registration.ts";
+import {
+  asImage,
+  hostStepType,
+  imageType,
+  createUrn,
+  type Registration,
+  SecretValue,
+  unknown,
+} from "./registration.ts";
 import { createResponse, decode, encode, readRegistration } from "./wire-format.ts";
 
 /** The result of creating a resource. Missing outputs default to the inputs in `up`, and are unknown in a preview. */
@@ -173,7 +181,7 @@ export class DirectMonitor {
     if (skip === undefined) this.#refuseWhatNeedsCli(request, resource);
     if (resource.type === imageType) {
       setOutcome(response, resource, await providers.image(resource));
-    } else if (resource.type === "command:remote:Command") {
+    } else if (resource.type === hostStepType) {
       setOutcome(response, resource, await providers.hostStep(resource));
     } else if (isKubernetesObject(resource)) {
       response.setId(objectId(resource));

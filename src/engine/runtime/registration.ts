@@ -6,6 +6,7 @@ export const unknown = Symbol("known only after up");
 
 /** Type of an image that the stack builds. */
 export const imageType = "docker:index/image:Image";
+export const hostStepType = "command:remote:Command";
 
 /** The inputs of an image that a command builds; undefined for any other resource. */
 export function commandImage(type: string, environment: unknown): unknown {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
-import type { PlannedRollout } from "../engine.ts";
+import type { StackPlan } from "../engine.ts";
 import { type ImageResource, readJob, withoutTag } from "../images/image-job.ts";
 import { evaluateWith, type Evaluation, imageProvider, objectsOf, type Session } from "./session.ts";
 import type { KubectlTarget } from "../../system/kubectl.ts";
@@ -11,7 +11,7 @@ import { hasUnknown, type Registration } from "../runtime/registration.ts";
 import { userResources } from "../runtime/user-resources.ts";
 
 /** The result of a program whose images are not built. */
-export type UnbuiltProgram = Pick<Evaluation, "resources" | "objects"> & Required<Pick<PlannedRollout, "contextHash">>;
+export type UnbuiltProgram = Pick<Evaluation, "resources" | "objects"> & Required<Pick<StackPlan, "contextHash">>;
 
 /** Runs the program without its providers: built images and the outputs of other resources are unknown. */
 export async function evaluateObjects(session: Session, access: KubectlTarget | undefined): Promise<UnbuiltProgram> {

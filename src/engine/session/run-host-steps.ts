@@ -1,5 +1,4 @@
 import { offline } from "../../config/offline.ts";
-import { takeLock } from "../../system/lock.ts";
 import { HostStepProvider, isControlPlaneStep, isKubeconfigStep } from "../hosts/host-step.ts";
 import { Ssh } from "../hosts/ssh.ts";
 import type { ResourceProviders } from "../runtime/monitor.ts";
@@ -14,7 +13,6 @@ import { evaluateWith, type Session } from "./session.ts";
  */
 export async function runHostSteps(session: Session): Promise<string | undefined> {
   const { workspace, config, program, log } = session;
-  using _lock = takeLock(workspace, config.stack);
   using ssh = new Ssh(workspace);
   const steps = new HostStepProvider({ workspace, ssh, purpose: "up", log });
   let kubeconfig: string | undefined;

@@ -13,23 +13,26 @@ import { withShortGracePeriod } from "../kubernetes/termination.ts";
 import type { StackClaim, ExistingChoice } from "../inventory/find-home.ts";
 import { HostStepProvider, type HostStepResult, isControlPlaneStep, isKubeconfigStep } from "../hosts/host-step.ts";
 import type { DockerProgram } from "../images/docker-build.ts";
-import { ImageProvider, type ImageResult, type PushedImage } from "../images/image.ts";
+import {
+  type ImageBuildSettings,
+  ImageProvider,
+  type ImageResult,
+  type MadeImages,
+  type PushedImage,
+} from "../images/image.ts";
 import { type KubectlTarget, Kubectl, type KubectlSettings } from "../kubernetes/kubectl.ts";
 import type { StackHome } from "../inventory/stack-home.ts";
 import { UnchangedCache } from "../kubernetes/unchanged-cache.ts";
-import type { DataLoss } from "../inventory/data-loss.ts";
+import type { ConfirmLosses } from "../inventory/confirm-losses.ts";
 import { DirectMonitor, type Skip, type ResourceProviders } from "../runtime/monitor.ts";
 import { type DesiredObject, type KubeObject, secretsOf } from "../runtime/objects.ts";
 import { collectObjects } from "../runtime/collect-objects.ts";
-import type { CachingKubectl } from "../kubernetes/caching-kubectl.ts";
 import type { Registration } from "../runtime/registration.ts";
 import { type ProgramRun, runProgram } from "../runtime/run-program.ts";
 import { Ssh } from "../hosts/ssh.ts";
 import { planWaves, type Wave } from "../runtime/waves.ts";
-import type { PlannedRollout, Rollout } from "../engine.ts";
 import type { OffNodes } from "../kubernetes/off-nodes.ts";
 import { isRollback } from "../../config/rollback-run.ts";
-import type { ReleaseHistory } from "./release-history.ts";
 
 /** Binaries on this machine, looked up on first use. */
 export interface Tools {
@@ -62,40 +65,18 @@ export interface Session {
   readonly loadsInto?: ToolCluster | undefined;
   /** The cluster's hosts are processes of this checkout. @default false */
   readonly ownHosts?: boolean;
-  /** Set if the steps of the control plane are known to be unchanged, and its hosts are skipped. @default all hosts are needed */
+  /** Whether the steps of the control plane are known to be unchanged, and its hosts are not asked. @default false */
+  readonly skipsHosts?: boolean | undefined;
+  /** Finds the nodes that are off, or fail during the run. @default the pods of all nodes are waited for */
   readonly offNodes?: OffNodes | undefined;
-  /** The same for a run that has reached all hosts, one of which may fail before it ends. */
-  readonly failingNodes?: OffNodes | undefined;
-  /** Whether the program is known to run nothing on a host. @default false */
-  readonly hasNoHostSteps?: boolean;
   /** For own servers: writes the user's kubeconfig, which takes the place of the step that prints one. @returns why there is none */
   readonly logIn?: (() => Promise<{ readonly reason: string } | undefined>) | undefined;
   /** Called at each `up` for each image that the stack builds, new or not. @default none */
   readonly pushed?: (image: PushedImage) => Promise<void>;
-  /** Checks the objects before any is compared or changed; throws if they are not allowed. @default no check */
-  readonly enforcePolicy?: (
-    objects: readonly DesiredObject[],
-    log: (line: string) => void,
-    hasChangedHosts?: boolean,
-  ) => void;
-  /** Resolves once the pods' images are available: an `up` waits for it before it reads objects. @default they are available */
-  readonly ready?: Promise<unknown> | undefined;
-  /** Receives the outputs of an `up` with changes once all objects are applied, while they become ready. @default none */
-  readonly applied?: ((outputs: unknown) => Promise<void>) | undefined;
-  /** Called before an `up` changes its first object; throws to stop it. @default none */
-  readonly beforeWrite?: ((rollout: PlannedRollout) => Promise<void>) | undefined;
-  /** Called once an `up` knows its images, and with the Pulumi CLI also before it changes a workload. @default none */
-  readonly onRollout?: ((rollout: Rollout) => Promise<void>) | undefined;
-  /** Reads what an `up` must know of the stack's releases; undefined without one. @default there is none */
-  readonly history?: (() => Promise<ReleaseHistory | undefined>) | undefined;
   /** Restricts an `up` or a preview to these targets. @default the whole stack */
   readonly targets?: readonly Target[];
-  /** Prompts before an `up` that permanently deletes data; throws if the user declines. @default no prompt */
-  readonly confirm?: ((losses: readonly DataLoss[]) => Promise<void>) | undefined;
-  /** Throws if the other engine has the stack. It is set if the cluster could not be read when the engine was chosen. @default no check */
-  readonly checkEngine?: ((kubectl: Kubectl) => Promise<void>) | undefined;
-  /** Waits until no migration of an earlier deployment runs, and returns those that had not ended. @default no wait */
-  readonly awaitMigrations?: ((kubectl: Kubectl) => Promise<readonly KubeObject[]>) | undefined;
+  /** For `down`. @default no prompt */
+  readonly confirm?: ConfirmLosses | undefined;
   /** Whether the user has set the timeout, which then also counts while a migration runs. @default false */
   readonly hasTimeout?: boolean | undefined;
   /** Whether the command has no `--timeout`, as is the case for Pulumi's own. @default false */
@@ -104,8 +85,6 @@ export interface Session {
   readonly allowsEmpty?: boolean | undefined;
   /** `--secret-only`: whether a database may keep its password although its variable changes. @default false */
   readonly isSecretOnly?: boolean | undefined;
-  /** Cluster reads cached by `lookAhead`. @default an `up` reads everything */
-  readonly recent?: CachingKubectl | undefined;
   /** Receives resources that only the Pulumi CLI can create, during a preview. @default such a program is rejected */
   readonly skip?: Skip | undefined;
   /** Whether the user is about to change the images' code repeatedly. @default false */
@@ -126,6 +105,7 @@ export interface Evaluation {
   readonly waves: readonly Wave[];
   readonly outputs: Readonly<Record<string, unknown>>;
   readonly images: readonly ImageResult[];
+  readonly madeImages: MadeImages;
   readonly steps: readonly HostStepResult[];
   /** Undefined while the kubeconfig is known only after `up`. */
   readonly cluster: KubectlTarget | undefined;
@@ -138,19 +118,25 @@ export const changedSteps = ({ steps }: Evaluation): HostStepResult[] =>
 /**
  * Runs the stack's program. `up` builds images and runs host steps; `preview` only compares; `down` needs no images, and fails if a host
  * is unreachable.
+ *
+ * @param made the images that are built already
  */
-export async function evaluate(session: Session, purpose: "up" | "preview" | "down"): Promise<Evaluation> {
+export async function evaluate(
+  session: Session,
+  purpose: "up" | "preview" | "down",
+  made?: MadeImages,
+): Promise<Evaluation> {
   const { workspace, log, config } = session;
   const preview = purpose !== "up";
   using ssh = new Ssh(workspace);
-  const images = imageProvider(session, preview, { defersPush: true });
+  const images = imageProvider(session, preview, { defersPush: true, made });
   const steps = new HostStepProvider({ workspace, ssh, purpose, log });
   const providers: ResourceProviders = {
     image: async (resource) => (purpose === "down" ? images.unresolved(resource) : images.make(resource)),
     hostStep: async (resource) => {
       if (!isControlPlaneStep(resource)) return steps.make(resource, isRollback(config.values));
       const file = kubeconfigFile(workspace, config.stack);
-      if (session.offNodes !== undefined) return steps.skip(resource, file);
+      if (session.skipsHosts === true) return steps.skip(resource, file);
       return session.logIn !== undefined && isKubeconfigStep(resource)
         ? steps.logIn(resource, file, session.logIn)
         : steps.make(resource);
@@ -171,6 +157,7 @@ export async function evaluate(session: Session, purpose: "up" | "preview" | "do
     waves: planWaves(objects),
     outputs,
     images: images.results,
+    madeImages: images.made,
     steps: steps.results,
     cluster: findCluster(ownResources(session, resources), workspace, config.stack),
   };
@@ -189,9 +176,9 @@ export function objectsOf(session: Session, resources: readonly Registration[]):
 export function imageProvider(
   { workspace, log, tools, pushed, loadsInto }: Session,
   preview: boolean,
-  { defersPush = false } = {},
+  more: Pick<ImageBuildSettings, "defersPush" | "made"> = {},
 ): ImageProvider {
-  return new ImageProvider({ workspace, preview, log, docker: () => tools.docker(), pushed, loadsInto, defersPush });
+  return new ImageProvider({ workspace, preview, log, docker: () => tools.docker(), pushed, loadsInto, ...more });
 }
 
 /** Runs the stack's program with the caller's resource makers. */

@@ -1,4 +1,4 @@
-import type { PlannedRollout } from "../../engine/engine.ts";
+import type { PlannedCluster } from "../../engine/engine.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { specOf } from "../../engine/kubernetes/live-fields.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
@@ -37,7 +37,7 @@ interface Database {
  */
 export async function dumpBeforeMigrations(
   run: DumpRun,
-  { kubectl }: Pick<PlannedRollout, "kubectl">,
+  { kubectl }: Pick<PlannedCluster, "kubectl">,
   migrations: readonly string[],
   dumps: boolean,
 ): Promise<void> {

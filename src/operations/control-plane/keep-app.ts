@@ -1,6 +1,5 @@
 import { isFailedRequest } from "../../engine/kubernetes/kubectl.ts";
 import { adminKubeconfig } from "../../plan/control-plane/layout/index.ts";
-import { Interrupted } from "../../system/errors.ts";
 import { pause } from "../../system/process.ts";
 import { deployStack } from "../deploy/deploy-stack.ts";
 import { openStackCluster, readForGuard } from "../stack/open-cluster.ts";
@@ -9,11 +8,12 @@ import { readLiveOffer } from "../tenants/guard-tenants.ts";
 import { lacksKubeconfig } from "../stack/open-engine.ts";
 import { canPrompt, confirm } from "../../system/prompt.ts";
 import { readRunningApp } from "../releases/running-app.ts";
-import { checkHandover } from "../deploy/steps.ts";
+import { checkHandover } from "../deploy/check-stack.ts";
+import { withNextStep } from "../deploy/failed-run.ts";
+import { onHosts } from "../deploy/deployments.ts";
 import { fetchKubeconfig } from "../hosts/fetch-kubeconfig.ts";
 import type { OperationContext } from "./operation-context.ts";
 import type { Run } from "../stack/run.ts";
-import type { Deployment } from "../deploy/deployment.ts";
 
 /**
  * Before an operation changes its first host: says which app the deployment at its end keeps, and asks on a terminal if pods change.
@@ -28,7 +28,7 @@ export async function checkRunningApp(context: OperationContext): Promise<Run | 
     log("the cluster does not respond now, so the app to keep is read from it after the steps on the hosts");
     return undefined;
   }
-  await checkHandover(context, { caller: "hosts" });
+  await checkHandover(context);
   const { run, changed } = await readRunningApp(context);
   if (changed.length > 0 && !options.show && options.yes !== true && canPrompt()) await confirm();
   return run;
@@ -40,10 +40,7 @@ export async function checkRunningApp(context: OperationContext): Promise<Run | 
  *
  * @throws if the cluster does not respond, as the app that runs is then unknown
  */
-export async function deployRunningApp(
-  context: OperationContext,
-  own?: Partial<Omit<Deployment, "app">>,
-): Promise<void> {
+export async function deployRunningApp(context: OperationContext, own?: Parameters<typeof onHosts>[0]): Promise<void> {
   const { timeoutSeconds } = context.options;
   const deadline = performance.now() + timeoutSeconds * 1000;
   let problem = await clusterProblem(context);
@@ -56,11 +53,9 @@ export async function deployRunningApp(
     await pause(1000);
   }
   const offer = await readForGuard(context.stack, readLiveOffer);
-  await deployStack(context, { caller: "hosts", app: { from: "running" }, ...own }).catch((error: unknown) => {
+  await deployStack(context, onHosts(own)).catch((error: unknown) => {
     // The messages of host steps recommend `up`.
-    if (error instanceof Error && !(error instanceof Interrupted))
-      error.message += "\nto finish, run this command again; up would also deploy the app of this checkout";
-    throw error;
+    throw withNextStep(error, "to finish, run this command again; up would also deploy the app of this checkout");
   });
   for (const line of (await readForGuard(context.stack, (kubectl) => addressChangeLines(kubectl, offer))) ?? [])
     context.log(line);

@@ -37,7 +37,7 @@ export async function moveOnlyHost(context: OperationContext): Promise<boolean> 
       `delete .quorum/${stack.name}.kubeconfig in other clones, and give CI new credentials, as both have ${previous}`,
     );
   await movePulumiState(context);
-  await deployRunningApp(context, { caller: "resize" });
+  await deployRunningApp(context, { hasListedDifferences: true });
   return true;
 }
 

@@ -152,7 +152,7 @@ async function joinOtherHosts(context: RecoverContext): Promise<void> {
   const { dead } = options;
   const command = ["recover", ...(dead.length === 0 ? [] : ["--dead", dead.join()])];
   await deployRunningApp(context, {
-    beforeApply: (run) => restoreLostVolumes(context, run, { hosts: dead, command }),
+    beforePlan: (run) => restoreLostVolumes(context, run, { hosts: dead, command }),
   });
   // Until now, the same command continues with the deployment, as its errors advise.
   await runOperation(joinedOperation(plan), settings);

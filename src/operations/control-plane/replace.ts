@@ -43,7 +43,7 @@ export async function replace(given: OperationContext, [name = ""]: readonly str
   } else if (options.show) return;
   // After an interruption of the deployment, the member responds and nothing is left to remove, but that still has to finish.
   await deployRunningApp(context, {
-    beforeApply: (run) => restoreLostVolumes(context, run, { hosts: [name], command: ["replace", name], confirmed }),
+    beforePlan: (run) => restoreLostVolumes(context, run, { hosts: [name], command: ["replace", name], confirmed }),
   });
 }
 

@@ -60,7 +60,7 @@ export async function resize(context: ResizeContext): Promise<void> {
   const input: ResizeInput = { settings: steps.settings, plan, found, dead, abandoned };
   const before = resizeBefore(input);
   const leaving = leavingHosts(plan, found);
-  const beforeApply = (run: Run) =>
+  const beforePlan = (run: Run) =>
     restoreLostVolumes(context, run, {
       hosts: dead,
       command: ["resize", ...(dead.length === 0 ? [] : ["--dead", dead.join()])],
@@ -72,7 +72,7 @@ export async function resize(context: ResizeContext): Promise<void> {
     // An earlier run may have ended during its deployment, after the last host had joined or left.
     if (!options.show) {
       await confirmLosses(context, losses);
-      await deployRunningApp(context, { caller: "resize", beforeApply });
+      await deployRunningApp(context, { hasListedDifferences: true, beforePlan });
     }
     printLine(`${done}; there is nothing to resize`);
     return;
@@ -93,15 +93,20 @@ export async function resize(context: ResizeContext): Promise<void> {
     if (dead.includes(name)) forgetHostKey(workspace, sshAddress, settings.controlPlane.ssh.port);
   await forgetSteps(before, context);
   await runOperation(before, { ...settings, others: otherAddresses(plan, found) });
-  const afterApply = async () => {
+  const beforeVerify = async () => {
     const joined = await present(context);
     refuse("the resize", resizeProblems(plan, joined, [], { volumes: [], blocked: [] }));
     await runOperation(resizeAfter({ ...input, found: joined }), { ...settings, others: otherAddresses(plan, joined) });
     if (hasPeers(plan)) await syncPeers(settings, plan, await presentCluster(settings, plan));
   };
-  await deployRunningApp(context, { caller: "resize", beforeApply, afterApply, isStage: abandoned.length > 0 });
+  await deployRunningApp(context, {
+    hasListedDifferences: true,
+    beforePlan,
+    beforeVerify,
+    isStage: abandoned.length > 0,
+  });
   // A claim that belongs to the stack is created again, without its data.
-  if (abandoned.length > 0) await deployRunningApp(context, { caller: "resize", beforeApply: repairRegistry });
+  if (abandoned.length > 0) await deployRunningApp(context, { hasListedDifferences: true, beforePlan: repairRegistry });
   printLine(done);
 }
 

@@ -7,6 +7,9 @@ import type { Config } from "../../config/parse.ts";
 import { type BalancedService, balancerAddress } from "../../program/cluster/balancer-address.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
+import { openStackCluster } from "../stack/open-cluster.ts";
+import type { Run } from "../stack/run.ts";
+import type { DeployRun } from "./deployment.ts";
 
 /**
  * Commands to access exposed services without an external address: kind and minikube assign none, and cloud load balancers take a while.
@@ -69,4 +72,24 @@ export async function withBalancedUrls(
     urls: { ...(outputs["urls"] as Strings), ...urls },
     portForward: Object.fromEntries(forwards),
   };
+}
+
+/** Adds the URLs that the cluster's load balancers report to the outputs. Those of local hosts are known in advance. */
+export async function resolveUrls(run: DeployRun): Promise<DeployRun> {
+  const { stack, outputs = {}, log } = run;
+  if (hasLocalHosts(run)) return run;
+  const { kubectl } = await openStackCluster(stack);
+  return { ...run, outputs: await withBalancedUrls(outputs, stack.config(), stack.name, kubectl, log) };
+}
+
+/** Says how to reach the services that have no address in a cluster that quorum does not manage. */
+export async function printAccessHints({ stack, log }: Run): Promise<void> {
+  if (stack.config().controlPlane.mode !== "existing") return;
+  const { config, kubectl } = await openStackCluster(stack);
+  for (const line of await accessHints(config, kubectl)) log(line);
+}
+
+export function hasLocalHosts({ stack }: Run): boolean {
+  const { controlPlane } = stack.config();
+  return controlPlane.mode === "kubeadm" && controlPlane.local;
 }

@@ -22,10 +22,9 @@ import { Interrupted } from "../../system/errors.ts";
 import type { Run } from "../stack/run.ts";
 import { describeHost } from "../hosts/describe-host.ts";
 import { addressOf } from "../hosts/run-operation.ts";
-import { areHostStepsRecorded } from "./unchanged-hosts.ts";
 import { asAdvice } from "../../system/advice.ts";
 import { openStackCluster, readForGuard } from "../stack/open-cluster.ts";
-import type { DeployRun } from "./deployment.ts";
+import type { PlannedRun } from "./deployment.ts";
 import { tenantLogin } from "../../config/tenant.ts";
 import { tenantLabel } from "../../plan/platform/index.ts";
 import { stackNamespaces } from "../records/plan-outline.ts";
@@ -41,18 +40,12 @@ interface LiveNode {
 
 const optionalParts = ["zipkin", "loki", "victoriaLogs", "grafana"] as const;
 
-/** A step of `up` and `preview`. @throws if the stack can never run on its hosts */
-export async function checkCapacity(run: DeployRun): Promise<Run> {
-  const source = run.hosts === undefined ? "nodes" : "ssh";
+/** @throws if the stack can never run on its hosts */
+export async function checkCapacity(run: PlannedRun): Promise<void> {
   // Targets may be the way to repair such a stack.
-  const compare = run.options.targets === undefined ? await comparerOf(run.stack, source) : undefined;
-  if (compare === undefined) return run;
-  // If no host is about to change, the check can wait for the engine's objects, and needs no render of its own.
-  const isTenant = run.stack.config().controlPlane.mode === "existing";
-  if (run.engine?.engine === "direct" && (isTenant || (await areHostStepsRecorded(run))))
-    return { ...run, checkObjects: (objects, log) => reportCapacity({ ...run, log }, compare(objects)) };
-  reportCapacity(run, await compareRender(run, compare));
-  return run;
+  if (run.options.targets !== undefined) return;
+  const compare = await comparerOf(run.stack, run.hosts === undefined ? "nodes" : "ssh");
+  reportCapacity(run, compare?.(run.plan.objects));
 }
 
 /** For objects that are rendered already. The hosts are only asked for their sizes if those in the stack file are too small. */

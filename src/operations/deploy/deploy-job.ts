@@ -4,14 +4,13 @@ import { isForbidden, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { servingKinds } from "../../engine/kubernetes/live-fields.ts";
 import type { ChangePlan } from "../../engine/planner/changes.ts";
 import { isUnnamed, settingChanges } from "../../engine/planner/failed-jobs.ts";
-import { checkStack } from "../../engine/pulumi-cli/check-stack.ts";
+import { planPulumiRun } from "../../engine/pulumi-cli/pulumi-plan.ts";
 import { identityOf, keyOf, type KubeObject } from "../../engine/runtime/objects.ts";
 import { changedSteps, evaluate, type Session } from "../../engine/session/session.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import type { Target } from "../../engine/targets.ts";
 import { toolTitles } from "../../plan/delivery/index.ts";
 import { Interrupted } from "../../system/errors.ts";
-import { withJobLogs } from "../stack/migration-logs.ts";
 import { deployStack } from "./deploy-stack.ts";
 import { engineOf, openSession } from "../stack/open-engine.ts";
 import { readReleases } from "../records/release-store.ts";
@@ -65,11 +64,7 @@ export async function deployChangedJob(
   const targeted = { ...run, options: { ...options, targets: [target], ...timeout } };
   run.log(`the settings of job ${name} have changed since it failed, so they are deployed`);
   using _progress = showProgress();
-  // A deployment shows the logs of migrations itself.
-  const followed = run.stack.config().jobs[name]?.before.length === 0 ? [name] : [];
-  await withJobLogs(run, followed, () =>
-    deployStack(targeted, { caller: "command", app: { from: "checkout" }, isStage: true }),
-  );
+  await deployStack(targeted, { app: { from: "checkout" }, isStage: true, followedJobs: [name] });
   return true;
 }
 
@@ -111,8 +106,9 @@ async function planSettings(run: Run): Promise<ChangePlan | string> {
   }
   const access = stackAccess(run.stack.onThisMachine().config(), workspace, run.stack.name);
   try {
-    const silent = { ...session, targets: [settings], enforcePolicy: () => undefined, log: () => undefined };
-    const { cluster } = await checkStack(silent, { access, isUp: false, mayBeDown: false });
+    const silent = { ...session, targets: [settings], log: () => undefined };
+    const { cluster, failure } = await planPulumiRun(silent, { access, isUp: false, mayBeDown: false });
+    if (failure !== undefined) throw failure;
     return cluster?.plan ?? "this account may not deploy the stack";
   } catch (error) {
     if (!(error instanceof DeliveredError)) throw error;

@@ -2,9 +2,9 @@ import { list } from "../../plan/util/index.ts";
 import type { Flags, Run } from "../stack/run.ts";
 import type { NewValue } from "../secrets/secret-input.ts";
 import { clusterForm, staysOnMachine } from "../records/secret-keys.ts";
-import { Interrupted } from "../../system/errors.ts";
 import { openStore, releasedSecrets, type StackStore } from "../secrets/stack-store.ts";
 import { deployStack } from "./deploy-stack.ts";
+import { withNextStep } from "./failed-run.ts";
 import { readForGuard } from "../stack/open-cluster.ts";
 import { readRunningValues } from "../secrets/running-values.ts";
 import { hasServed } from "../records/release.ts";
@@ -32,9 +32,11 @@ export async function deploySecrets(
     options.stage === true
       ? []
       : await replacePods(run, values, followsPassword).catch((error: unknown) => {
-          if (error instanceof Error && !(error instanceof Interrupted))
-            error.message += `\nthe new value is saved, but pods may not have it; correct the value or the cause above, and run npx quorum secret set --stack ${stack.name} again`;
-          throw error;
+          throw withNextStep(
+            error,
+            `correct the value or the cause above, and run npx quorum secret set --stack ${stack.name} again`,
+            "the new value is saved, but pods may not have it",
+          );
         });
   const others = values.filter((value) => !used.includes(value));
   await refuseOldValues(run, others, `no deployed release has this secret, so deploy your checkout: ${up}`);
@@ -74,7 +76,7 @@ async function replacePods(run: Run, values: readonly NewValue[], followsPasswor
   const used = await usedValues(store, values);
   if (used.length === 0) return [];
   const secrets = new Map(used.map((secret) => [secret.key, clusterForm(secret, secret.value, store.config)]));
-  await deployStack(run, { caller: "command", app: { from: "serving", secrets }, isStage: true, followsPassword });
+  await deployStack(run, { app: { from: "serving", secrets }, isStage: true, followsPassword });
   return used;
 }
 

@@ -1,4 +1,3 @@
-import type { Engine, PlannedRollout, UpOptions } from "../../engine/engine.ts";
 import { isFailedRequest } from "../../engine/kubernetes/kubectl.ts";
 import { annotationsOf, specOf, templateOf } from "../../engine/kubernetes/live-fields.ts";
 import { hasSucceeded } from "../../engine/kubernetes/readiness.ts";
@@ -8,7 +7,7 @@ import { jobLabel } from "../../plan/jobs/index.ts";
 import { contentHash } from "../../plan/util/index.ts";
 import { migratedDatabases } from "../../plan/workloads/index.ts";
 import { isActive, patch, runsOf } from "../jobs/live-runs.ts";
-import type { Deployment, DeployRun } from "./deployment.ts";
+import { type Deployment, isNewApp, type PlannedRun } from "./deployment.ts";
 
 /**
  * Annotation of a migration's Job that Pulumi has run: a hash of its pod and its build contexts. Whether Pulumi runs a migration again
@@ -16,21 +15,25 @@ import type { Deployment, DeployRun } from "./deployment.ts";
  */
 const sourcesAnnotation = "quorum.dev/sources";
 
-type UpResult = Awaited<ReturnType<Engine["up"]>>;
+/** Annotates the Jobs of the migrations that Pulumi has run. */
+export type MarkMigrations = () => Promise<void>;
 
-/** Runs a deployment whose engine reports its plan, and dumps the databases that the plan migrates. */
-export async function guardingMigrations(
-  run: DeployRun,
-  { caller, app }: Deployment,
-  deploy: (beforeWrite: UpOptions["beforeWrite"]) => Promise<UpResult>,
-): Promise<UpResult> {
+/** Dumps the databases that the plan migrates. @returns what to do once the whole stack is deployed */
+export async function guardMigrations(
+  run: PlannedRun,
+  { app, recordsRelease = true }: Deployment,
+): Promise<MarkMigrations | undefined> {
+  const { cluster, contextHash } = run.plan;
   const config = run.stack.config();
   const guarded = Object.entries(config.jobs).filter(([, job]) => migratedDatabases(config, job).length > 0);
   // The app of a release starts no migration.
-  if (guarded.length === 0 || !["checkout", "images"].includes(app.from)) return deploy(undefined);
+  if (guarded.length === 0 || !isNewApp(app) || cluster === undefined) return undefined;
+  const {
+    kubectl,
+    plan: { changes },
+  } = cluster;
   const markers: (() => Promise<unknown>)[] = [];
-  const isPending = async (rollout: PlannedRollout, change: ObjectChange, images: unknown): Promise<boolean> => {
-    const { kubectl, changes, contextHash } = rollout;
+  const isPending = async (change: ObjectChange, images: unknown): Promise<boolean> => {
     const { object, live, ended } = change;
     if (ended === true || specOf(object).suspend === true) return false;
     // A rollback leaves a suspended Job, which this run resumes.
@@ -49,24 +52,20 @@ export async function guardingMigrations(
     markers.push(() => latestRun().then((job) => job && patch(kubectl, job, { metadata })));
     return true;
   };
-  const result = await deploy(async (rollout) => {
-    const pending: string[] = [];
-    for (const [name, { image, pod }] of guarded) {
-      const change = rollout.changes.find(
-        ({ object }) => object.kind === "Job" && object.metadata.labels?.[jobLabel] === name,
-      );
-      if (change !== undefined && (await isPending(rollout, change, [image, pod]))) pending.push(name);
-    }
-    if (pending.length === 0) return;
-    const { dumpBeforeMigrations } = await import("../backup/migration-dumps.ts");
-    // `dev` migrates at each change of the code, and has no releases.
-    await dumpBeforeMigrations(run, rollout, pending, config.backup?.beforeMigrations === true && caller !== "dev");
-  });
-  if (run.options.targets !== undefined || result.isPartial === true) return result;
-  for (const mark of markers)
-    await mark().catch((error: unknown) => {
-      // Without the annotation, the next deployment only dumps once more.
-      if (!isFailedRequest(error)) throw error;
-    });
-  return result;
+  const pending: string[] = [];
+  for (const [name, { image, pod }] of guarded) {
+    const change = changes.find(({ object }) => object.kind === "Job" && object.metadata.labels?.[jobLabel] === name);
+    if (change !== undefined && (await isPending(change, [image, pod]))) pending.push(name);
+  }
+  if (pending.length === 0) return undefined;
+  const { dumpBeforeMigrations } = await import("../backup/migration-dumps.ts");
+  // A dump is named after its release.
+  await dumpBeforeMigrations(run, cluster, pending, config.backup?.beforeMigrations === true && recordsRelease);
+  return async () => {
+    for (const mark of markers)
+      await mark().catch((error: unknown) => {
+        // Without the annotation, the next deployment only dumps once more.
+        if (!isFailedRequest(error)) throw error;
+      });
+  };
 }

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import type { Config } from "../../config/parse.ts";
 import { podSpecOf, statusOf } from "../../engine/kubernetes/live-fields.ts";
 import { runLabel } from "../../engine/kubernetes/workload-pods.ts";
@@ -86,8 +87,14 @@ export class OldPods {
   }
 }
 
-/** Runs a deployment, and says which old pods were killed at the end of their grace period. Without access to pods it says nothing. */
-export async function reportingKilledPods<Result>({ stack, log }: Run, deploy: () => Promise<Result>): Promise<Result> {
+/** Follows the pods that a deployment replaces. When it is disposed, it says which were killed at the end of their grace period. */
+export interface OldPodWatch extends AsyncDisposable {
+  /** Waits for those that end soon. */
+  awaitEnd(): Promise<void>;
+}
+
+/** Without access to pods it says nothing. */
+export function watchOldPods({ stack, log }: Run): OldPodWatch {
   const config = stack.config();
   const namespaces = new Set(membersOf(config).flatMap(({ kind, namespace }) => (kind === "service" ? namespace : [])));
   const pods = new OldPods(config.services);
@@ -106,14 +113,18 @@ export async function reportingKilledPods<Result>({ stack, log }: Run, deploy: (
         .finally(() => watched.delete(namespace));
     }
   };
-  try {
-    const result = await repeatDuring(deploy, connect, reconnectMilliseconds);
+  const connecting = repeatDuring(() => once(end.signal, "abort"), connect, reconnectMilliseconds);
+  const stop = async (): Promise<void> => {
+    if (end.signal.aborted) return;
+    end.abort();
+    await connecting;
+    for (const line of pods.lines(Date.now())) log(line);
+  };
+  const awaitEnd = async (): Promise<void> => {
     for (const service of pods.awaited(Date.now())) log(`waiting until the old pods of ${service} have ended`);
     const ends = Date.now() + (awaitedSeconds + 3 * marginSeconds) * 1000;
     while (watched.size > 0 && Date.now() < ends && pods.awaited(Date.now()).length > 0) await pause(250);
-    return result;
-  } finally {
-    end.abort();
-    for (const line of pods.lines(Date.now())) log(line);
-  }
+    await stop();
+  };
+  return { awaitEnd, [Symbol.asyncDispose]: stop };
 }

@@ -5,9 +5,11 @@ import { outputLines } from "../../system/output.ts";
 import { stackFlags } from "../stack/sign-in-hint.ts";
 import type { Deployment, DeployRun } from "./deployment.ts";
 
-/** The last lines of a deployment, which end with the URLs. `start` prints those of the platform even if nothing has changed. */
-export function printOutputs({ outputs = {}, summary, stack, options, log }: DeployRun, { caller }: Deployment): void {
-  const listsAllUrls = ["start", "local-start", "local-resume"].includes(caller);
+/** The last lines of a deployment, which end with the URLs. */
+export function printOutputs(
+  { outputs = {}, summary, stack, options, log }: DeployRun,
+  { listsAllUrls = false }: Deployment,
+): void {
   const { portForward = {}, urls = {}, ...others } = outputs;
   const { edition, services, monitoring, skipped } = stack.onThisMachine().config();
   if (!isConcise() || !(isTerminal() || defaultsOf(edition).hasShortOutput)) {

@@ -13,7 +13,7 @@ import { isEncrypting } from "../gitops/encrypt.ts";
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
 import { engineOf } from "../stack/open-engine.ts";
 import type { Flags, Run } from "../stack/run.ts";
-import { ensureOwner } from "./steps.ts";
+import { ensureOwner } from "./open-stack.ts";
 import { LocalSecrets } from "../records/local-secrets.ts";
 import { findKey, type NewValue, readEnvValues, readValue } from "../secrets/secret-input.ts";
 import { clusterForm, secretsOf, staysOnMachine, storeNamespaceOf, withValues } from "../records/secret-keys.ts";

@@ -20,7 +20,7 @@ import { type LoginProblem, loginProblems } from "../hosts/reach-hosts.ts";
 import type { OperationSettings } from "../hosts/run-operation.ts";
 import { Interrupted } from "../../system/errors.ts";
 import { reachCluster } from "../stack/reach-cluster.ts";
-import type { Deployment, DeployRun } from "./deployment.ts";
+import { type Deployment, type DeployRun, isNewApp } from "./deployment.ts";
 
 /** The ConfigMap with the hash of the steps that all hosts have last completed. */
 const recordName = "quorum-hosts";
@@ -52,17 +52,10 @@ function stepsHash(of: Stack): string | undefined {
 const recordedHash = async (kubectl: Kubectl): Promise<unknown> =>
   valueAt(await getOne(kubectl, "configmaps", systemNamespace, recordName), ["data", "steps"]);
 
-/** Whether the cluster shows that its hosts have run the steps of the stack. */
-export async function areHostStepsRecorded(run: Run): Promise<boolean> {
-  if (lacksKubeconfig(run) || run.engine?.isUnchecked === true) return false;
-  const { kubectl } = await openStackCluster(run.stack);
-  return (await recordedHash(kubectl).catch(ignoreOutage)) === stepsHash(run.stack);
-}
-
 /** Records in the cluster that the hosts have run the steps of the stack. Without the record, the next deployment only needs SSH again. */
 export async function recordHostSteps(run: Run): Promise<void> {
   const steps = stepsHash(run.stack);
-  if (steps === undefined || run.offNodes !== undefined || run.options.targets !== undefined || lacksKubeconfig(run))
+  if (steps === undefined || run.skipsHosts === true || run.options.targets !== undefined || lacksKubeconfig(run))
     return;
   try {
     const { kubectl } = await openStackCluster(run.stack);
@@ -129,7 +122,7 @@ async function withDeferredSteps(run: Run, isPreview: boolean): Promise<Run> {
     throw new Error(`the stack file changes the hosts, but SSH_AUTH_SOCK is not set; ${fix}`);
   if (steps === "pending") log(pendingWarning(stack.name, controlPlane));
   else if (steps !== "same") log(`warning: changes of the hosts are skipped; ${fix}`);
-  return { ...run, offNodes: offNodesOf(controlPlane, log) };
+  return { ...run, skipsHosts: true, offNodes: offNodesOf(controlPlane, log) };
 }
 
 /**
@@ -140,7 +133,7 @@ async function withDeferredSteps(run: Run, isPreview: boolean): Promise<Run> {
  */
 export async function skipUnchangedHosts(run: Run, { app }: Pick<Deployment, "app">): Promise<DeployRun> {
   // A rollback or a new secret leaves pending steps to the next `up`.
-  const isUp = app.from === "checkout" || app.from === "images";
+  const isUp = isNewApp(app);
   const { stack, log } = run;
   if (stack.config().controlPlane.mode !== "kubeadm") return run;
   const { controlPlane, owner } = stack.config({ secrets: "available" });
@@ -149,8 +142,9 @@ export async function skipUnchangedHosts(run: Run, { app }: Pick<Deployment, "ap
   const { failures, problems }: Logins = isCi ? { failures: [] } : await tryLogins(controlPlane);
   if (problems !== undefined && problems.length < Object.keys(controlPlane.hosts).length)
     await refuseOtherStacks(controlPlane, { name: stack.name, owner });
-  const failingNodes = Object.keys(controlPlane.hosts).length > 1 ? offNodesOf(controlPlane, log) : undefined;
-  const withHosts = { ...run, loginProblems: problems, failingNodes };
+  const offNodes = offNodesOf(controlPlane, log);
+  const hasSeveral = Object.keys(controlPlane.hosts).length > 1;
+  const withHosts = { ...run, loginProblems: problems, offNodes: hasSeveral ? offNodes : undefined };
   const hasLogins = !isCi && failures.length === 0;
   if ((hasLogins && isUp) || !(await reachCluster(run))) return withHosts;
   const isDirect = (await engineOf(run)).engine === "direct";
@@ -168,12 +162,11 @@ export async function skipUnchangedHosts(run: Run, { app }: Pick<Deployment, "ap
     defersHostSteps ? pendingWarning(stack.name, controlPlane) : "no host step has changed, so the hosts are skipped",
   );
   const { kubectl } = await openStackCluster(stack);
-  const offNodes = offNodesOf(controlPlane, log);
   for (const name of await offNodes.read(kubectl))
     log(
       `warning: host ${name} is off; start it, or if it is lost or reinstalled, run npx quorum control-plane replace ${name} --stack ${stack.name}`,
     );
-  return { ...run, offNodes, defersHostSteps, stack: isDirect ? withoutSshKey(stack) : stack };
+  return { ...run, skipsHosts: true, offNodes, defersHostSteps, stack: isDirect ? withoutSshKey(stack) : stack };
 }
 
 export function offNodesOf(controlPlane: OperationSettings["controlPlane"], log: Run["log"]): OffNodes {

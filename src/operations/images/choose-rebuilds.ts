@@ -3,13 +3,11 @@ import type { Run } from "../stack/run.ts";
 import { list, withoutKeys } from "../../plan/util/index.ts";
 import { pageImage } from "../../plan/catalog/index.ts";
 import { reachCluster } from "../stack/reach-cluster.ts";
-import { currentRebuilds, type Rebuilds, setRebuilds } from "../../config/rebuilds.ts";
+import { type Rebuilds, setRebuilds } from "../../config/rebuilds.ts";
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
 import { hasServed, type Release } from "../records/release.ts";
 import { readForGuard } from "../stack/open-cluster.ts";
 import { listReleases, readableReleases } from "../records/release-store.ts";
-import { ExitError } from "../../system/errors.ts";
-import { refusedExitCode } from "../../engine/inventory/data-guards.ts";
 
 export interface RebuildArguments {
   /** The names of the builds to repeat on a fresh base. */
@@ -56,17 +54,3 @@ async function releasedRebuilds({ stack }: Run): Promise<Rebuilds["ids"]> {
 /** A rebuild whose release has failed does not count, as the new base may be the cause. */
 const rebuildsOf = (releases: readonly Release[]): Rebuilds["ids"] =>
   releases.find((release) => hasServed(release) || release.result === "partial")?.rebuilds ?? {};
-
-/** Repeats the choice while the stack's Lease is held. @throws ExitError if the run would undo a rebuild */
-export function recheckRebuilds(releases: readonly Release[]): void {
-  const current = currentRebuilds();
-  if (current === undefined) return;
-  const missed = Object.entries(rebuildsOf(releases)).flatMap(([name, id]) =>
-    [id, current.newId].includes(current.ids[name] ?? "") ? [] : name,
-  );
-  if (missed.length > 0)
-    throw new ExitError(
-      `this run has missed the rebuild of ${list(missed)}, and has an older image; run the command again`,
-      refusedExitCode,
-    );
-}

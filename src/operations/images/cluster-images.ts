@@ -15,7 +15,6 @@ import { planConnections, planNetworkPolicies } from "../../plan/connections/ind
 import { clusterRegistry, runsClusterRegistry, tenantRegistry, usesClusterRegistry } from "../../plan/images/index.ts";
 import { count, stringsIn } from "../../plan/util/index.ts";
 import { describeFailure, Interrupted } from "../../system/errors.ts";
-import { takeLock } from "../../system/lock.ts";
 import { leaseOfStack } from "../backup/stopped-workload.ts";
 import { allKinds } from "../pods/live-app.ts";
 import { openStackCluster, type StackCluster } from "../stack/open-cluster.ts";
@@ -32,14 +31,13 @@ import { heldLeases } from "../../engine/inventory/lease.ts";
  * What commands do for a stack that keeps its built images in its own cluster. The engines push them.
  */
 
-/** Builds the images for hosts that are not a cluster yet, so that a failed build leaves them untouched. */
+/** For the Pulumi CLI, which builds while it writes: builds the images for hosts that are not a cluster yet, so that a failed build leaves them untouched. */
 export async function buildBeforeHosts(run: Run): Promise<void> {
   // A new clone finds the images of its files in the cluster.
   if (await reachCluster(run)) return;
   const ignore = (): void => undefined;
   // A build may get its base image from there.
   if (run.stack.config().images.mirror !== undefined) await mirrorImages(run);
-  using _lock = takeLock(workspace, run.stack.name);
   const session = await openSession(run, "available");
   const builder = imageProvider(session, false, { defersPush: true });
   const providers: ResourceProviders = {
@@ -76,10 +74,9 @@ export async function lacksImage(
   }
 }
 
-/** Copies promoted images to the stack's own place in the cluster's registry. */
+/** Copies promoted images to the stack's own place in the cluster's registry. The caller must hold the stack's Lease. */
 export async function copyPromotedImages({ stack }: Run): Promise<void> {
   const { config, kubectl } = await openStackCluster(stack);
-  await using _lease = await leaseOfStack(kubectl, stack.name, config.owner);
   using registry = await RegistryConnection.open(kubectl, config.namespaces.registry);
   for (const [build, { digest }] of Object.entries(config.images.builds))
     if (digest !== undefined && !(await registry.copy(repositoryPath(config.images, build), digest)))

@@ -56,8 +56,8 @@ export async function followRun(run: JobRun, name: string, started: KubeObject, 
     for (const line of lines) reported.add(line);
   };
   const explain = async (job: KubeObject) => {
-    const lines = await explainJob(kubectl, job);
-    report(last.length === 0 ? lines : withoutLog(lines));
+    // Otherwise the log is on the screen already.
+    report(await explainJob(kubectl, job, { quotesLog: last.length === 0 }));
   };
   const ends = performance.now() + timeoutSeconds * 1000;
   let examinedAt = performance.now();
@@ -120,10 +120,6 @@ async function withKeptLines(kubectl: Kubectl, job: KubeObject, last: readonly L
   const metadata = { annotations: { [lastLinesAnnotation]: lines } };
   return (await patch(kubectl, job, { metadata }).catch(unlessRefused)) ?? job;
 }
-
-/** A diagnosis without the log, which is on the screen already. */
-const withoutLog = (lines: readonly string[]): string[] =>
-  lines.filter((line) => !line.startsWith("  | ")).map((line) => line.replace(/; its last lines:$/, ""));
 
 /** A run can be deleted the moment it ends, by its TTL or the history limits. Its events stay. */
 async function reportDeleted({ kubectl, log }: JobRun, job: KubeObject): Promise<boolean> {

@@ -1,7 +1,7 @@
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { getOne } from "../../engine/kubernetes/read-objects.ts";
-import { diagnose } from "../../engine/diagnosis/diagnose.ts";
+import { diagnose, linesOf } from "../../engine/diagnosis/diagnose.ts";
 import { Evidence } from "../../engine/diagnosis/evidence.ts";
 import { StartDeadline, type StartLimit } from "../../engine/diagnosis/start-deadline.ts";
 import { pause } from "../../system/process.ts";
@@ -129,10 +129,17 @@ async function lastPod(kubectl: Kubectl, namespace: string, job: string): Promis
 }
 
 /** Why a Job has failed, or its pod does not start. */
-export async function explainJob(kubectl: Kubectl, job: KubeObject): Promise<readonly string[]> {
+export async function explainJob(
+  kubectl: Kubectl,
+  job: KubeObject,
+  { quotesLog = true } = {},
+): Promise<readonly string[]> {
   const { name, namespace = "default" } = job.metadata;
   const pods = await podsOfJob(kubectl, namespace, name);
-  return (await diagnose(job, { evidence: new Evidence(kubectl), pods }))?.lines ?? [];
+  const diagnosis = await diagnose(job, { evidence: new Evidence(kubectl), pods });
+  return (
+    diagnosis?.causes.flatMap((cause) => linesOf(diagnosis.name, quotesLog ? cause : { ...cause, quoted: [] })) ?? []
+  );
 }
 
 /** Name of a Job's pod, once it runs. */

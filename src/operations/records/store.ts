@@ -4,7 +4,7 @@ import { getOne } from "../../engine/kubernetes/read-objects.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { secretStoreEntry, secretStoreName } from "../../plan/platform/index.ts";
 import { attempt, isMapping, mapOf, parseJson, secretHash, valueAt } from "../../plan/util/index.ts";
-import { userName } from "../../system/lock.ts";
+import { personName } from "../../system/lock.ts";
 import { rememberSecrets } from "../../system/secret-values.ts";
 import type { StackId } from "./release-store.ts";
 
@@ -131,7 +131,7 @@ export function nextValue(
   }
   const replaced =
     before === undefined ? [] : [{ hash: hashOf(key, before.value), time: before.time }, ...before.replaced];
-  const user = process.env["GITHUB_ACTOR"] ?? process.env["GITLAB_USER_LOGIN"] ?? userName();
+  const user = personName();
   return { value, time: new Date().toISOString(), user, isSet, replaced: replaced.slice(0, keptHashes) };
 }
 

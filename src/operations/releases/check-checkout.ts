@@ -29,7 +29,7 @@ interface Objection {
  */
 export async function checkCheckout(run: Run<CheckoutArguments>): Promise<Run> {
   const [checkout, running] = await Promise.all([readCheckout(), readRunning(run)]);
-  const checked = { ...run, checkout, checkedRelease: running };
+  const checked = { ...run, checkout };
   await refuseUndoing(checked, running, run.options.yes !== true && canPrompt());
   return checked;
 }
@@ -38,13 +38,6 @@ export async function checkCheckout(run: Run<CheckoutArguments>): Promise<Run> {
 export async function previewCheckout(run: Run<CheckoutArguments>): Promise<void> {
   const [checkout, running] = await Promise.all([readCheckout(), readRunning(run)]);
   for (const { text } of await objectionsTo({ ...run, checkout }, running)) run.log(`warning: ${text}`);
-}
-
-/** Repeats the check while the stack's Lease is held, if another run has deployed since. */
-export async function recheckCheckout(run: Run<CheckoutArguments>, running: Release | undefined): Promise<void> {
-  const identityOf = (release: Release | undefined) => release && `${release.number} ${runningCommit(release)?.commit}`;
-  if (run.checkout !== undefined && identityOf(running) !== identityOf(run.checkedRelease))
-    await refuseUndoing(run, running, false);
 }
 
 /** A stack may have no cluster yet, and an account no access to its releases; the deployment reports what it needs itself. */

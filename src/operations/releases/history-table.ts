@@ -1,12 +1,12 @@
 import { duration } from "../../engine/diagnosis/cause.ts";
 import { planTable } from "../../plan/util/index.ts";
-import { releaseChanges } from "./release-changes.ts";
+import { isSecretChange, releaseChanges } from "./release-changes.ts";
 import { type Release, shortCommit } from "../records/release.ts";
 
 /** What a release changed, compared with the deployed one before it. @param releases the latest first */
 export function changesOf(release: Release, releases: readonly Release[]): string[] {
   // A secret that is set after a rollback is deployed with the restored app.
-  const secrets = (release.changes ?? []).filter((change) => change.startsWith("secret "));
+  const secrets = (release.changes ?? []).filter(isSecretChange);
   if (release.rollbackTo !== undefined) return [`rollback to ${release.rollbackTo}`, ...secrets];
   const before = releases.find(({ number, result }) => number < release.number && result === "deployed");
   if (release.number === 1) return ["first release"];

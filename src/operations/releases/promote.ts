@@ -35,7 +35,14 @@ export async function promoteImages(run: Run, from: string): Promise<Run> {
   const { digests: found, settings } = from.endsWith(".json")
     ? imagesInFile(from)
     : await imagesOfStack(
-        isOwn ? run : { ...run, options: { ...run.options, fullStack: undefined }, stack: new Stack({ stack: from }) },
+        isOwn
+          ? run
+          : {
+              ...run,
+              options: { ...run.options, fullStack: undefined },
+              engine: undefined,
+              stack: new Stack({ stack: from }),
+            },
         isOwn,
       );
   const { builds } = run.stack.config().images;

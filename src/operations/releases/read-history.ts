@@ -21,7 +21,7 @@ export async function readHistory(
   const { stack, options } = run;
   const { config, kubectl } = await openStackCluster(stack);
   const id = { stack: stack.name, owner: config.owner ?? "" };
-  const stored = await listReleases(kubectl, id).catch(noneIfForbidden);
+  const stored = run.storedReleases ?? (await listReleases(kubectl, id).catch(noneIfForbidden));
   const releases = readableReleases(stored);
   const [latest] = releases;
   if (latest === undefined) return undefined;

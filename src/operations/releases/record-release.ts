@@ -1,21 +1,21 @@
 import { basename } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { Config } from "../../config/parse.ts";
-import type { Engine, Rollout } from "../../engine/engine.ts";
+import type { Rollout } from "../../engine/engine.ts";
+import { LeaseLostError } from "../../engine/inventory/lease.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { pageImage } from "../../plan/catalog/index.ts";
 import { parseImage, ownRepository } from "../../plan/images/index.ts";
 import { list, present, withoutKeys } from "../../plan/util/index.ts";
-import { describeFailure, ExitError, Interrupted } from "../../system/errors.ts";
-import { userName } from "../../system/lock.ts";
+import { describeFailure, Interrupted } from "../../system/errors.ts";
+import { personName } from "../../system/lock.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
 import type { Flags, Run } from "../stack/run.ts";
 import { appContent } from "./app-content.ts";
-import { recheckCheckout } from "./check-checkout.ts";
 import { describeCommit } from "./checkout.ts";
 import { publishRelease } from "./publish-release.ts";
-import { otherChanges, releaseChanges } from "./release-changes.ts";
+import { isSecretChange, otherChanges, releaseChanges } from "./release-changes.ts";
 import { withoutSecrets } from "../records/release-secrets.ts";
 import {
   createRelease,
@@ -42,11 +42,10 @@ import { planOutline } from "../records/plan-outline.ts";
 import { podsLine, readReadyPods, type ReadyPods } from "./ready-pods.ts";
 import type { RolloutRecord } from "../../engine/session/release-history.ts";
 import { currentRebuilds } from "../../config/rebuilds.ts";
-import { recheckRebuilds } from "../images/choose-rebuilds.ts";
 import { servicesIn } from "../records/keep-data.ts";
 
 /** The stored release of a run that has no result yet. */
-interface Started {
+export interface StartedRelease {
   readonly kubectl: Kubectl;
   readonly config: Config;
   readonly id: ReleaseOwner;
@@ -59,53 +58,34 @@ interface Started {
   readonly isNew: boolean;
 }
 
-/**
- * Runs a deployment, and records it as a release if it changes the stack. A release that cannot be stored is only a warning: the
- * deployment matters more than its record.
- */
-export async function recordRelease<Result extends Awaited<ReturnType<Engine["up"]>>>(
-  run: Run,
-  deploy: (onRollout: (rollout: Rollout) => Promise<void>) => Promise<Result>,
-): Promise<Result> {
-  const warn = (error: unknown): undefined => {
-    if (error instanceof Interrupted || error instanceof ExitError) throw error;
-    run.log(`warning: the release is not recorded for history and rollback: ${describeFailure(error, false)}`);
+/** A release that cannot be stored is only a warning: the deployment matters more than its record. */
+export const warnIfUnrecorded =
+  (log: Run["log"]) =>
+  (error: unknown): undefined => {
+    if (error instanceof Interrupted || error instanceof LeaseLostError) throw error;
+    log(`warning: the release is not recorded for history and rollback: ${describeFailure(error, false)}`);
   };
-  let started: Started | undefined;
-  const finish = async (result: Release["result"]) =>
-    started && (await finishRelease(started, result, run.log).catch(warn));
-  try {
-    const deployed = await deploy(
-      async (rollout) => void (started = (await startRelease(run, rollout, started).catch(warn)) ?? started),
-    );
-    const line = await finish(
-      run.options.targets === undefined && deployed.isPartial !== true ? "deployed" : "partial",
-    );
-    if (line !== undefined) run.log(line);
-    return deployed;
-  } catch (error) {
-    if (!(error instanceof Error) || error instanceof Interrupted) throw error;
-    const line = await finish("failed");
-    if (line !== undefined) error.message += `\n${line}`;
-    throw error;
-  }
-}
 
 /**
+ * Records a deployment as an unfinished release, if it changes the stack.
+ *
  * @param begun the result of the call before Pulumi had built the images
- * @throws ExitError if a newer checkout was deployed while this run was building
  */
-async function startRelease(run: Run, rollout: Rollout, begun: Started | undefined): Promise<Started | undefined> {
+export async function startRelease(
+  run: Run,
+  rollout: Rollout,
+  begun: StartedRelease | undefined,
+): Promise<StartedRelease | undefined> {
   const { stack, restores } = run;
   const { config, kubectl } = await openStackCluster(stack);
   if (config.owner === undefined) return undefined;
   const id = { stack: stack.name, owner: config.owner };
   const isStored = begun?.isNew === true;
-  const earlier = isStored ? begun.earlier : await listReleases(kubectl, id);
+  // An earlier call may have updated the deployed release.
+  const known = isStored ? begun.earlier : begun === undefined ? run.storedReleases : undefined;
+  const earlier = known ?? (await listReleases(kubectl, id));
   const readable = readableReleases(earlier);
   const [running] = await withApps(kubectl, id, readable.filter(({ result }) => result === "deployed").slice(0, 1));
-  await recheckCheckout(run, running);
-  recheckRebuilds(readable);
   const images = imagesOf(config, rollout.images ?? Object.values(running?.images ?? {}));
   const content = { ...contentOf(run, config, images, readable), outline: planOutline(config) };
   const changes = running && releaseChanges(running, content);
@@ -128,7 +108,7 @@ async function startRelease(run: Run, rollout: Rollout, begun: Started | undefin
   const release: Release = {
     number,
     time: isStored ? begun.release.time : new Date().toISOString(),
-    user: process.env["GITHUB_ACTOR"] ?? process.env["GITLAB_USER_LOGIN"] ?? userName(),
+    user: personName(),
     commit: restores === undefined ? await describeCommit() : restores.commit,
     result: "unfinished",
     rollbackTo: restores?.rollbackTo,
@@ -175,12 +155,19 @@ function contentOf(
   };
 }
 
-/** @returns a line for the user */
-async function finishRelease(
-  started: Started,
+/** What the user is told of a release that has ended. */
+interface ReleaseEnd {
+  readonly line: string;
+  /** Whether a rollback is the way out, as the app may now have the objects of several releases. @default false */
+  readonly needsRollback?: boolean;
+}
+
+/** Stores the result of a release. @returns undefined if the run has added none */
+export async function finishRelease(
+  started: StartedRelease,
   result: Release["result"],
   log: Run["log"],
-): Promise<string | undefined> {
+): Promise<ReleaseEnd | undefined> {
   const { kubectl, config, id, earlier, record } = started;
   if (!started.isNew) {
     const updated = withUnproven(started.release, record);
@@ -201,12 +188,12 @@ async function finishRelease(
     updateRelease(kubectl, id, release),
     deleteReleases(kubectl, id, expiredReleases(earlier)),
   ]);
-  if (result === "failed") return failureLine({ ...started, release });
-  return `${releaseName(release)} is ${result === "partial" ? "partly " : ""}deployed`;
+  if (result === "failed") return describeFailed({ ...started, release });
+  return { line: `${releaseName(release)} is ${result === "partial" ? "partly " : ""}deployed` };
 }
 
 /** Which release the app has after a failed one, if that is certain. */
-function outcomeOf({ release, earlier, record }: Started): Pick<Release, "serving" | "stillDown" | "outline"> {
+function outcomeOf({ release, earlier, record }: StartedRelease): Pick<Release, "serving" | "stillDown" | "outline"> {
   const releases = readableReleases(earlier);
   const served = releases.find(hasServed);
   if (served === undefined) return {};
@@ -239,17 +226,19 @@ function outcomeOf({ release, earlier, record }: Started): Pick<Release, "servin
   };
 }
 
-/** Says what serves now, or else how to undo the release. */
-async function failureLine({ kubectl, config, id, release, earlier, pods }: Started): Promise<string> {
+/** Says what serves now. */
+async function describeFailed({ kubectl, config, release, earlier, pods }: StartedRelease): Promise<ReleaseEnd> {
   const failed = `${releaseName(release)} failed`;
-  if (release.serving !== undefined) return `${failed}; ${servingLine(release.serving)}`;
-  if (lastDeployed(earlier) === undefined) return failed;
+  if (release.serving !== undefined) return { line: `${failed}; ${servingLine(release.serving)}` };
+  if (lastDeployed(earlier) === undefined) return { line: failed };
   const now = pods && (await readReadyPods(kubectl, config));
   const { changes = [], rollbackTo } = release;
   // A rollback keeps the values of secrets.
-  const isOfSecrets = changes.length > 0 && changes.every((change) => change.startsWith("secret "));
-  const undo = rollbackTo === undefined && !isOfSecrets ? [`to undo it: npx quorum rollback --stack ${id.stack}`] : [];
-  return [failed, ...(pods && now ? [podsLine(pods, now)] : []), ...undo].join("; ");
+  const isOfSecrets = changes.length > 0 && changes.every(isSecretChange);
+  return {
+    line: pods && now ? `${failed}; ${podsLine(pods, now)}` : failed,
+    needsRollback: rollbackTo === undefined && !isOfSecrets,
+  };
 }
 
 /** The references of the stack's builds: as they were built, or pinned in its file. */

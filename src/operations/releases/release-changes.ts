@@ -24,6 +24,11 @@ export function releaseChanges(before: Release, after: Content & Pick<Release, "
   return [...appChanges(before, after), ...secretChanges(before, after), ...otherChanges(before.config, after.config)];
 }
 
+/** Releases store their changes as text, so this word is part of their format. */
+const secretPrefix = "secret ";
+
+export const isSecretChange = (change: string): boolean => change.startsWith(secretPrefix);
+
 /** The stored values that were replaced between two releases: `secret STRIPE_KEY`. */
 export function secretChanges(before: Pick<Release, "secrets">, after: Pick<Release, "secrets">): string[] {
   const replaced = Object.entries(after.secrets ?? {}).filter(
@@ -31,7 +36,9 @@ export function secretChanges(before: Pick<Release, "secrets">, after: Pick<Rele
   );
   return [
     ...new Set(
-      replaced.map(([key]) => `secret ${key.replace(/^(services|jobs)\.[^.]+\.(secrets\.)?(env|files)\./, "")}`),
+      replaced.map(
+        ([key]) => `${secretPrefix}${key.replace(/^(services|jobs)\.[^.]+\.(secrets\.)?(env|files)\./, "")}`,
+      ),
     ),
   ];
 }

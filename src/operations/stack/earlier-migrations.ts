@@ -3,6 +3,7 @@ import { defaultsOf } from "../../config/schema/editions.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import { hasRunningPod, isMigration } from "../../engine/kubernetes/migrations.ts";
 import { getPermitted } from "../../engine/kubernetes/read-objects.ts";
+import { podsOf } from "../../engine/kubernetes/workload-pods.ts";
 import { identityOf, type KubeObject } from "../../engine/runtime/objects.ts";
 import { jobLabel } from "../../plan/jobs/index.ts";
 import { pause } from "../../system/process.ts";
@@ -55,10 +56,11 @@ export async function awaitEarlierMigrations(run: Run, kubectl: Kubectl): Promis
         );
     }
   };
-  // The deployment shows the logs of those that its own stack file has.
-  const removed = earlier
-    .filter((job) => !names.includes(nameOf(job)))
-    .map((job) => ({ name: nameOf(job), kind: "job" as const, namespace: job.metadata.namespace ?? "" }));
-  await withLogsOf(run, removed, wait);
+  const jobs = earlier.map((job) => ({
+    name: nameOf(job),
+    kind: "job" as const,
+    namespace: job.metadata.namespace ?? "",
+  }));
+  await withLogsOf(run, jobs, wait, (pod) => !earlier.some((job) => podsOf(job, [pod]).length > 0));
   return kubectl.get(earlier.map(identityOf));
 }

@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Config } from "../../config/parse.ts";
 import { hasEnded } from "../../engine/kubernetes/live-fields.ts";
+import { NotReadyError } from "../../engine/rollout/not-ready.ts";
+import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { repeatDuring } from "../../system/concurrency.ts";
 import { openStackCluster } from "./open-cluster.ts";
 import type { Run } from "./run.ts";
@@ -26,11 +28,16 @@ export function withJobLogs<Result>(
   return withLogsOf(run, jobs, deploy);
 }
 
-/** Shows the logs of jobs, which need not be in the stack file, during some work. Its error does not repeat them. */
+/**
+ * Shows the logs of jobs, which need not be in the stack file, during some work. Its error does not repeat them.
+ *
+ * @param isOld whether a pod that is there at the first look is of no interest
+ */
 export async function withLogsOf<Result>(
   { stack, log }: Run,
   jobs: readonly Member[],
   deploy: () => Promise<Result>,
+  isOld: (pod: KubeObject) => boolean = hasEnded,
 ): Promise<Result> {
   if (jobs.length === 0) return deploy();
   let logs: PodLogs | undefined;
@@ -42,30 +49,21 @@ export async function withLogsOf<Result>(
     shown.add(line.source);
     printLine(line);
   };
-  let failure: unknown;
   const look = async () => {
     const { kubectl } = await openStackCluster(stack);
     logs ??= new PodLogs({ kubectl, print, showsUnmasked: false });
     const live = await readMembers(kubectl, jobs, "pods");
-    earlier ??= new Set(live.flatMap(({ pods }) => pods.filter(hasEnded)).map(({ metadata }) => metadata.name));
+    earlier ??= new Set(live.flatMap(({ pods }) => pods.filter(isOld)).map(({ metadata }) => metadata.name));
     logs.follow(live.map((job) => ({ ...job, pods: job.pods.filter(({ metadata }) => !earlier?.has(metadata.name)) })));
   };
-  try {
-    return await repeatDuring(deploy, look, lookMilliseconds);
-  } catch (error) {
-    failure = error;
-    throw error;
-  } finally {
+  const drain = async (): Promise<void> => {
     if (earlier !== undefined) await look().catch(() => undefined);
     await Promise.race([logs?.ended(), sleep(drainMilliseconds, undefined, { ref: false })]);
     logs?.[Symbol.dispose]();
-    if (failure instanceof Error) failure.message = withoutLogs(failure.message, shown);
-  }
-}
-
-/** A diagnosis without the lines that it quotes from these jobs. */
-function withoutLogs(message: string, jobs: ReadonlySet<string>): string {
-  return message.replace(/^((\S+) .*); its last lines:(?:\n {2}\| .*)+/gm, (whole, cause: string, name: string) =>
-    jobs.has(name) ? `${cause}; its log is above` : whole,
-  );
+  };
+  return repeatDuring(deploy, look, lookMilliseconds)
+    .finally(drain)
+    .catch((error: unknown) => {
+      throw error instanceof NotReadyError ? new NotReadyError({ ...error.failure, shownLogs: shown }) : error;
+    });
 }

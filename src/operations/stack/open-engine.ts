@@ -16,11 +16,9 @@ import { isFailedRequest, type Kubectl } from "../../engine/kubernetes/kubectl.t
 import type { PulumiEngine } from "../../engine/pulumi-cli/pulumi-engine.ts";
 import { hasOwnCode, programFile } from "../../program/project/entry-point.ts";
 import type { Session } from "../../engine/session/session.ts";
-import { enforce, evaluatePolicies } from "../../engine/session/enforce-policy.ts";
 import { type Stack, workspace } from "../../engine/stack-file/load-stack.ts";
 import { newOwner } from "../../engine/stack-file/owner.ts";
 import { UnsetSecretsError } from "../../engine/stack-file/read-stack.ts";
-import { awaitEarlierMigrations } from "./earlier-migrations.ts";
 import { ensureKubeconfig, logIn } from "../hosts/ensure-kubeconfig.ts";
 import { openStackCluster } from "./open-cluster.ts";
 import { deployTimeoutSeconds } from "./deploy-timeout.ts";
@@ -61,6 +59,9 @@ async function chooseFor(run: Run): Promise<StackEngine> {
   return { ...choice, isUnchecked };
 }
 
+/** Whether Pulumi's engine writes the objects: under its own command, or once `selectEngine` has chosen its CLI. */
+export const usesPulumi = ({ engine, program }: Run): boolean => program !== undefined || engine?.engine === "cli";
+
 /** The run itself may repair the cluster, or else reports why it cannot be read. */
 export function ignoreOutage(error: unknown): undefined {
   if (!isFailedRequest(error)) throw error;
@@ -98,9 +99,9 @@ export async function keepEngine(run: Run): Promise<void> {
 }
 
 /**
- * Opens the stack's engine. Its `up` and `down` keep the record of the engine in the cluster up to date.
+ * Opens the stack's engine.
  *
- * @param confirm prompts before data are lost
+ * @param confirm prompts before a `down` loses data
  * @param secrets as for `openSession`
  */
 export async function openEngine(
@@ -108,37 +109,31 @@ export async function openEngine(
   confirm?: Session["confirm"],
   secrets?: "required" | "available",
 ): Promise<Engine> {
-  const { options } = run;
   const choice = await engineOf(run);
   const chosen = { ...run, engine: choice };
-  const engine =
-    choice.engine === "cli"
-      ? await openPulumiEngine(chosen, choice, confirm)
-      : new (await import("../../engine/direct/index.ts")).DirectEngine({
-          ...(await openSession(chosen, secrets)),
-          confirm,
-        });
-  const unmark = () => withCluster(run, (kubectl) => unmarkPulumiStack(kubectl, claimFor(run), options.timeoutSeconds));
-  return {
-    preview: (...args) => engine.preview(...args),
-    outputs: (showsSecrets) => engine.outputs(showsSecrets),
-    up: async (hooks) => {
-      const result = await engine.up(hooks);
-      if (choice.engine === "cli") await recordPulumiStack(run, choice);
-      else if (options.engine === "direct" && options.targets === undefined) await unmark();
-      return result;
-    },
-    down: async (...args) => {
-      await engine.down(...args);
-      if (choice.engine === "cli" || options.engine === "direct") await unmark().catch(ignoreOutage);
-    },
-  };
+  if (choice.engine === "cli") return openPulumiEngine(chosen, choice, confirm);
+  const { DirectEngine } = await import("../../engine/direct/index.ts");
+  return new DirectEngine({ ...(await openSession(chosen, secrets)), confirm });
 }
 
-/** @throws if the cluster shows that the other engine has the stack */
-async function refuseOtherEngine(run: Run, kubectl: Kubectl): Promise<void> {
-  const record = await readEngineRecord(kubectl, claimFor(run));
-  if (record.engine === undefined || record.engine === run.engine?.engine) return;
+/** After a deployment, keeps the record of the engine in the cluster up to date. */
+export async function recordEngine(run: Run): Promise<void> {
+  const { engine, options } = run;
+  if (engine?.engine === "cli") await recordPulumiStack(run, engine);
+  else if (engine !== undefined && options.engine === "direct" && options.targets === undefined)
+    await forgetPulumiStack(run);
+}
+
+/** Removes the record that the Pulumi CLI has the stack. */
+export async function forgetPulumiStack(run: Run): Promise<void> {
+  await withCluster(run, (kubectl) => unmarkPulumiStack(kubectl, claimFor(run), run.options.timeoutSeconds));
+}
+
+/** For an engine that was chosen while the cluster could not be read. @throws if the cluster now shows that the other one has the stack */
+export async function refuseOtherEngine(run: Run): Promise<void> {
+  if (run.engine?.isUnchecked !== true) return;
+  const record = await withCluster(run, (kubectl) => readEngineRecord(kubectl, claimFor(run)));
+  if (record?.engine === undefined || record.engine === run.engine.engine) return;
   if (record.engine === "cli") throw missingState(run.stack.name, record.backend);
   throw new Error(
     `the direct engine deploys stack ${run.stack.name}, as its cluster has now shown; run the command again, or add --engine cli to switch`,
@@ -199,28 +194,21 @@ export async function openSession(run: Run, secrets: "required" | "available" = 
     },
     timeoutSeconds: deployTimeoutSeconds(options, config),
     hasTimeout: options.hasTimeout,
-    awaitMigrations: (kubectl) => awaitEarlierMigrations(run, kubectl),
     services: serviceNamespaces(config),
     visitors: visitorRequests(config),
     offNodes: run.offNodes,
-    failingNodes: run.failingNodes,
-    hasNoHostSteps: (config.controlPlane.mode === "existing" || run.offNodes !== undefined) && !hasOwnCode(workspace),
+    skipsHosts: run.skipsHosts,
     logIn: config.controlPlane.mode === "kubeadm" && !config.controlPlane.local ? () => logIn(stack) : undefined,
     hidesSecrets: run.hidesSecrets,
     formerSecrets: async (kubectl) =>
       (await import("../records/former-secrets.ts")).readFormerSecrets(stack, config, kubectl),
     existing: options.existing,
     targets: options.targets ?? [],
-    checkEngine: run.engine?.isUnchecked === true ? (kubectl) => refuseOtherEngine(run, kubectl) : undefined,
     allowsEmpty: options["allow-empty-volumes"],
     isSecretOnly: options["secret-only"],
     loadsInto: stack.options.loadsInto,
     ownHosts: config.controlPlane.mode === "kubeadm" && config.controlPlane.local,
     pushed: (image) => attachDocuments(image, log),
-    enforcePolicy: (objects, report, hasChangedHosts) => {
-      run.checkObjects?.(objects, report);
-      enforce(evaluatePolicies(config, stack.name, objects), report, hasChangedHosts);
-    },
     log,
   };
 }

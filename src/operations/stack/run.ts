@@ -1,6 +1,7 @@
 import type { EngineName } from "../../engine/choose-engine.ts";
 import type { ExistingChoice } from "../../engine/inventory/find-home.ts";
 import type { OffNodes } from "../../engine/kubernetes/off-nodes.ts";
+import type { KubeObject } from "../../engine/runtime/objects.ts";
 import type { Session } from "../../engine/session/session.ts";
 import type { Stack } from "../../engine/stack-file/load-stack.ts";
 import type { Target } from "../../engine/targets.ts";
@@ -46,20 +47,21 @@ export interface Run<Own = object> {
   /** Set under plain Pulumi, which alone may run the user's code. @default the checkout's program */
   readonly program?: Session["program"];
   /** Set by `selectEngine`. */
-  readonly engine?: StackEngine;
+  readonly engine?: StackEngine | undefined;
   /** Set by `omitKnownAdvice`, and filled by the log. */
   readonly advice?: Advice;
   /** Set by `skipUnchangedHosts`, if the run goes on without the hosts. */
-  readonly offNodes?: OffNodes;
-  /** Set if the run has reached all of several hosts, one of which may fail before it ends. */
-  readonly failingNodes?: OffNodes | undefined;
-  /** Set with `offNodes`, if steps that only this version of quorum changes wait for a later run. */
+  readonly skipsHosts?: boolean;
+  /** Set if a host may be off, or fail before the run ends, and the others go on. */
+  readonly offNodes?: OffNodes | undefined;
+  /** Set with `skipsHosts`, if steps that only this version of quorum changes wait for a later run. */
   readonly defersHostSteps?: boolean;
   /** Set if the app is that of a release instead of the checkout's: what the new release records. */
   readonly restores?: Pick<Release, "commit" | "checkout" | "config" | "app" | "rollbackTo">;
-  /** Set by `checkCheckout`, in a Git repository, with the deployed release that it was compared with. */
+  /** Set by `checkCheckout`, in a Git repository. */
   readonly checkout?: Checkout | undefined;
-  readonly checkedRelease?: Release | undefined;
+  /** Set once the run holds the stack's Lease: the ConfigMaps of the releases before its own, the latest first. */
+  readonly storedReleases?: readonly KubeObject[] | undefined;
   /** Set if the images are another stack's. */
   readonly promotedFrom?: string;
   /** The version of each stored secret that the stack uses, by its key. */
@@ -68,6 +70,4 @@ export interface Run<Own = object> {
   readonly hidesSecrets?: boolean;
   /** What the deployment adds to the store of secrets. */
   readonly storeChanges?: StoreChanges;
-  /** Set by `checkCapacity`, if it leaves its check to the engine. */
-  readonly checkObjects?: Session["enforcePolicy"];
 }

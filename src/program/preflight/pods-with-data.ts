@@ -5,7 +5,7 @@ import { autoscalersOfService } from "../../plan/workloads/index.ts";
 import { refuse } from "../../plan/util/index.ts";
 import { readObject, withCluster } from "../cluster/cluster-reads.ts";
 import type { StackContext } from "../context.ts";
-import { knownCluster } from "../known-value.ts";
+import { isPreview, knownCluster } from "../known-value.ts";
 
 /**
  * Stops a preview or an `up` that would remove pods with the only copy of their data, because the stack file does not set the number of
@@ -29,7 +29,7 @@ export async function keepPodsWithData({ config, access }: StackContext): Promis
     });
     return (await Promise.all(found)).flat();
   }).catch((error: unknown) => {
-    if (!pulumi.runtime.isDryRun()) throw error;
+    if (!isPreview()) throw error;
     void pulumi.log.warn(`the number of pods of ${names.join(", ")} is unknown: ${(error as Error).message}`);
     return [];
   });

@@ -12,9 +12,12 @@ import { ApiError, NoResponseError } from "./api-error.ts";
 import { type Connection, countdown, type HttpRequest, type HttpResponse, NeedsKubectl } from "./connection.ts";
 import { DirectConnection } from "./direct-connection.ts";
 import { explain, Fault, socketFault, stackKubeconfig } from "./faults.ts";
+import { passFence } from "./fence.ts";
 import { type KubectlTarget, readContext } from "./kubeconfig.ts";
+import { outageWait } from "./outage-wait.ts";
 import { ProxyConnection } from "./proxy-connection.ts";
 import { failureOf, isOfApiServer, textOf, warningsOf } from "./responses.ts";
+import { sharedRead } from "./shared-reads.ts";
 
 export interface KubectlSettings {
   /** The program kubectl. */
@@ -117,7 +120,12 @@ export class Transport {
   /** A successful response, with its whole body. @throws ApiError, or an error that says what is wrong with the cluster */
   request(request: HttpRequest, options: RequestOptions = {}): Promise<HttpResponse & { readonly text: string }> {
     const sent = { ...request, headers: { ...request.headers, "accept-encoding": "gzip" } };
-    return this.#repeat(sent, options, async (response) => ({ ...response, text: await textOf(response) }));
+    const send = () => this.#repeat(sent, options, async (response) => ({ ...response, text: await textOf(response) }));
+    // Such a request has its own end, or is part of a background task.
+    const isOwn = options.signal !== undefined || options.evenIfInterrupted === true;
+    if (request.method !== "GET" || isOwn || isForwarded(request.path)) return send();
+    const { kubeconfig, context } = this.settings.access;
+    return sharedRead(JSON.stringify([kubeconfig, context, request.path]), send);
   }
 
   /** A successful response, whose body lasts until the server ends it or the caller destroys it. */
@@ -143,8 +151,10 @@ export class Transport {
     const { timeoutSeconds = this.settings.timeoutSeconds, idempotent } = options;
     const mayRepeat = (isUnsent: boolean) =>
       idempotent ?? (isUnsent || (request.method !== "POST" && !isForwarded(request.path)));
+    const startedAt = performance.now();
     let [ends, outages, hasNewLogin] = [Infinity, 0, false];
     for (;;) {
+      await passFence(request);
       const link = await this.link();
       const onSend = () => void (ends = Math.min(ends, performance.now() + (timeoutSeconds ?? outageSeconds) * 1000));
       const outcome = await link.slots.run(() => this.#try(link.connection, request, options, read, onSend));
@@ -164,7 +174,10 @@ export class Transport {
         // Another server answers, however short the timeout, and also for a client that has had no response yet.
         if (outages < firstAttempts && mayRepeat(outcome.isUnsent) && (await this.link()) !== link) continue;
         const mayRecover = this.#hasResponded || (outcome.kind === "transient" && outages < firstAttempts);
-        if (!mayRepeat(outcome.isUnsent) || !mayRecover || performance.now() > ends) throw this.explain(outcome);
+        const isOutage = timeoutSeconds === undefined && !isForwarded(request.path);
+        const waits = isOutage ? outageWait()?.noteFault(startedAt, outcome.message) : undefined;
+        if (!mayRepeat(outcome.isUnsent) || !(waits ?? (mayRecover && performance.now() <= ends)))
+          throw this.explain(outcome);
       } else {
         const isRefused = outcome.kind === "credentials";
         if (hasNewLogin || !(isRefused || outcome.message.includes("signed by unknown authority")))
@@ -214,6 +227,7 @@ export class Transport {
       const outcome = await Promise.race([ended, exchange()]);
       if (outcome.failure instanceof Fault) return outcome.failure;
       this.#hasResponded = true;
+      outageWait()?.noteResponse();
       if (outcome.failure === undefined) return outcome.result;
       if (outcome.failure.reason !== "NotServed" || isOfApiServer(outcome.response)) return outcome.failure;
       if (request.path === "/version")

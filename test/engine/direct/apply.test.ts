@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
 import { planChanges } from "../../../src/engine/planner/changes.ts";
-import type { Lease } from "../../../src/engine/inventory/lease.ts";
 import { type DesiredObject, identityOf, keyOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import { fakeClient } from "../../support/fake-api/client.ts";
@@ -65,9 +64,8 @@ async function up(
   const waves = planWaves(expected);
   const plan = await planChanges(kubectl, plainHome("dev"), waves);
   const said: string[] = [];
-  const lease = { assertHeld: () => undefined } as unknown as Lease;
   const log = (line: string) => said.push(line);
-  const told = { kubectl, lease, home: plainHome("dev"), timeoutSeconds: 300, log, applied };
+  const told = { kubectl, home: plainHome("dev"), timeoutSeconds: 300, log, applied };
   const ended = applyGuarded(plan, told).then(
     () => "done",
     (error: unknown) => (error as Error).message,

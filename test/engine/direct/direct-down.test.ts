@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { down } from "../../../src/engine/direct/direct-down.ts";
-import { preview } from "../../../src/engine/direct/direct-preview.ts";
+import { preview } from "../../support/run-engine.ts";
 import { evaluate, type Session } from "../../../src/engine/session/session.ts";
 import { serveApi } from "../../support/fake-api/server.ts";
 import { fakeProgram } from "../../support/fake-program.ts";

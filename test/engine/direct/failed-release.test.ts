@@ -3,11 +3,10 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import type { Config } from "../../../src/config/parse.ts";
-import type { Lease } from "../../../src/engine/inventory/lease.ts";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
 import { templateOf } from "../../../src/engine/kubernetes/live-fields.ts";
 import { planChanges } from "../../../src/engine/planner/changes.ts";
-import type { CheckedStack } from "../../../src/engine/pulumi-cli/check-stack.ts";
+import type { PulumiPlan } from "../../../src/engine/pulumi-cli/pulumi-plan.ts";
 import { supervise } from "../../../src/engine/pulumi-cli/supervise.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
@@ -79,7 +78,6 @@ async function release(
   const said: string[] = [];
   const settings = {
     kubectl,
-    lease: { assertHeld: () => undefined } as unknown as Lease,
     home: plainHome("dev"),
     timeoutSeconds: 300,
     log: (line: string) => said.push(line),
@@ -88,13 +86,13 @@ async function release(
   const plan = await planChanges(kubectl, settings.home, waves);
   const checked = {
     objects: waves.flatMap(({ objects }) => objects),
-    cluster: { kubectl, home: settings.home, plan, earlier: [] },
+    cluster: { kubectl, home: settings.home, plan },
   };
   const pulumiUp = () => Promise.resolve({ failure: void after.forEach(roll) });
   const run =
     engine === "direct"
       ? applyGuarded(plan, settings)
-      : supervise(settings as unknown as Session, checked as unknown as CheckedStack, pulumiUp);
+      : supervise(settings as unknown as Session, checked as unknown as PulumiPlan, {}, pulumiUp);
   const end = await run.then(
     () => "deployed",
     (error: Error) => error.message,

@@ -20,15 +20,17 @@ function migrate(phase: string, hasTimeout: boolean): Promise<void> {
   let looks = 0;
   const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + looks * 400_000);
   onTestFinished(() => clock.mockRestore());
-  const assertLease = () => {
+  const { kubectl } = cluster;
+  const get = kubectl.get.bind(kubectl);
+  kubectl.get = (identities) => {
     if (++looks === 3) cluster.put({ ...job, status: { conditions: [{ type: "Complete", status: "True" }] } });
+    return get(identities);
   };
   return waitUntilReady([job], {
-    kubectl: cluster.kubectl,
+    kubectl,
     log: () => undefined,
     timeoutSeconds: 300,
     hasTimeout,
-    assertLease,
   });
 }
 

@@ -1,7 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { preview } from "../../../src/engine/direct/direct-preview.ts";
-import { up } from "../../../src/engine/direct/direct-up.ts";
+import { preview, up } from "../../support/run-engine.ts";
 import type { Session } from "../../../src/engine/session/session.ts";
 import { readStack } from "../../../src/engine/stack-file/read-stack.ts";
 import { failureOf } from "../../support/failure.ts";

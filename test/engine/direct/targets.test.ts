@@ -8,8 +8,7 @@ import {
   inventoryObject,
   readInventory,
 } from "../../../src/engine/inventory/inventory.ts";
-import type { Lease } from "../../../src/engine/inventory/lease.ts";
-import { lookAhead } from "../../../src/engine/direct/look-ahead.ts";
+import { planUp } from "../../../src/engine/direct/direct-plan.ts";
 import { identityOf, keyOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { objectLines } from "../../../src/engine/planner/report.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
@@ -20,10 +19,10 @@ import { failureOf } from "../../support/failure.ts";
 import { ok, readFrom } from "../../support/fake-api/requests.ts";
 import { serveApi } from "../../support/fake-api/server.ts";
 import { temporaryWorkspace } from "../../support/temporary-files.ts";
+import { up as deploy } from "../../support/run-engine.ts";
 import { applyGuarded } from "../../support/apply-guarded.ts";
 
 const home = plainHome("dev");
-const onTerminal = { repairsHosts: false, mayEndEarly: true };
 const metadata = { labels: { "quorum.dev/stack": "dev" } };
 const made = (kind: string, name: string, more: Record<string, unknown> = {}) =>
   object(kind, name, { namespace: "apps", metadata, ...more });
@@ -80,8 +79,7 @@ async function up(before: KubeObject[], after: KubeObject[], targets: string[], 
     planWaves(after.map((each) => desired(each, { dependencies: each === web ? ["urn:ConfigMap:files"] : [] }))),
     targets.map(readTarget),
   );
-  const lease = { assertHeld: () => undefined } as unknown as Lease;
-  await applyGuarded(plan, { kubectl, lease, home, timeoutSeconds: 1, log: () => undefined });
+  await applyGuarded(plan, { kubectl, home, timeoutSeconds: 1, log: () => undefined });
   const stored = cluster.objects.get(keyOf(inventoryIdentity(home.name)));
   const remembered = readInventory(stored as KubeObject).entries.map(({ name }) => name);
   return { lines: objectLines(plan), removed, remembered: remembered.sort() };
@@ -185,33 +183,24 @@ test("up prompts about data loss before it creates anything", async () => {
     asked.push(losses.map(({ object: { name } }) => name));
     return Promise.reject(new Error("no"));
   };
-  expect(await failureOf(async () => lookAhead({ ...(await session()), confirm }, onTerminal))).toBe("no");
+  expect(await failureOf(async () => deploy({ ...(await session()), confirm }))).toBe("no");
   expect(asked).toEqual([["uploads"]]);
-});
-
-test("on a terminal, a refusal ends an up before it prompts or creates anything", async () => {
-  const enforcePolicy = (): never => {
-    throw new Error("refused");
-  };
-  const confirm = () => Promise.reject(new Error("prompted"));
-  expect(await failureOf(async () => lookAhead({ ...(await session()), confirm, enforcePolicy }, onTerminal))).toBe(
-    "refused",
-  );
 });
 
 test("a target that matches nothing fails an up before it creates anything", async () => {
   const targets = [readTarget("ConfigMap/none")];
-  expect(await failureOf(async () => lookAhead({ ...(await session()), targets }, onTerminal))).toMatch(
+  expect(await failureOf(async () => deploy({ ...(await session()), targets }))).toMatch(
     /^--target is "ConfigMap\/none"/,
   );
 });
 
-test("an up with nothing to do ends early, and reports it", async () => {
+test("an up with nothing to do is known by its plan, and reports it", async () => {
   const output: string[] = [];
   const managedFields = [{ manager: "quorum", operation: "Apply", fieldsV1: {} }];
   const live = { ...settings, metadata: { ...settings.metadata, managedFields } };
   const there = { ...(await session(live)), log: (line: string) => output.push(line) };
-  expect((await lookAhead(there, onTerminal)).settled).toMatchObject({ outputs: { count: 1 } });
+  expect((await planUp(there)).isSettled).toBe(true);
+  expect(await deploy(there)).toMatchObject({ outputs: { count: 1 } });
   expect(output.at(-1)).toBe("nothing to change: 1 object, 0 host steps");
-  expect((await lookAhead(await session(), onTerminal)).settled).toBeUndefined();
+  expect((await planUp(await session())).isSettled).toBe(false);
 });

@@ -111,7 +111,7 @@ describe("a workload with rollback enabled", () => {
     ]);
     expect(message).toMatch(/^apps\/web does not become ready.*\napps\/web cannot pull i:bad/);
     expect(message).toMatch(
-      /\napps\/v1 Deployment apps\/web was rolled back to its last working revision \(image i:good\) and is ready;/,
+      /\napps\/v1 Deployment apps\/web was rolled back to its last working revision \(image i:good\) and is ready$/,
     );
     expect(said.at(-1)).toBe("rolling apps/v1 Deployment apps/web back to its last working revision (image i:good)");
   });

@@ -88,6 +88,6 @@ test.each([
     return items(lists[resource] ?? []);
   });
   const offNodes = new OffNodes(["a", "b"], () => undefined);
-  for (const _look of [1, 2]) await offNodes.unblock(kubectl, [workload]);
+  for (let look = 0; look < 2; look++) await offNodes.unblock(kubectl, [workload]);
   expect(deleted).toEqual(Array(deletions).fill("web-lost"));
 });

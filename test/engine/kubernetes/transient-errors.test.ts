@@ -8,6 +8,7 @@ import { type ApiAnswer, refuse } from "../../support/fake-api/requests.ts";
 import { Fault } from "../../../src/system/kube-api/faults.ts";
 import { shortenPauses } from "../../support/short-pauses.ts";
 import { directWriter } from "../../../src/engine/direct/direct-writer.ts";
+import { NoResponseError } from "../../../src/system/kube-api/api-error.ts";
 import { RolloutGuard } from "../../../src/engine/rollout/rollout-guard.ts";
 
 beforeEach(shortenPauses);
@@ -39,7 +40,7 @@ describe("an API server that is down", () => {
     expect(await read(kubectl)).toEqual([]);
   });
 
-  test("for over a minute ends the wait, which says that nothing was rolled back", async () => {
+  test("for over a minute ends the wait without a verdict on the workload", async () => {
     const kubectl = failing("[2-9]|\\d\\d");
     await read(kubectl);
     const metadata = { annotations: { "quorum.dev/rollback": "true" } };
@@ -51,7 +52,7 @@ describe("an API server that is down", () => {
       writer: directWriter(kubectl, [], 300),
     };
     const guard = await RolloutGuard.start({ changes: [], removals: [] }, wait);
-    expect(await failureOf(() => guard.wait([web]))).toMatch(/is unreachable .*\n.*nothing was rolled back/);
+    await expect(guard.wait([web])).rejects.toBeInstanceOf(NoResponseError);
   });
 
   test("is not assumed because of a rejected value", async () => {

@@ -433,9 +433,7 @@ describe("a held Lease", () => {
     const lease = await Lease.acquire(kubectl, "dev");
     takeOver();
     await vi.advanceTimersByTimeAsync(11_000);
-    expect(() => lease.assertHeld()).toThrow(
-      /this run lost the Lease of stack dev .*check whether another run is active/,
-    );
+    expect(() => lease.assertHeld()).toThrow("this run has lost the Lease of stack dev to another one");
     await lease.release();
     expect(calls).not.toContain("delete");
   });
@@ -461,12 +459,18 @@ describe("a held Lease", () => {
     expect(calls.slice(5)).toEqual(["update", "update", "update"]);
   });
 
-  test("survives a brief API server outage, but not one longer than its duration", async () => {
-    const { kubectl } = server({ refuse: () => new Error("Unable to connect to the server") });
+  test.each([
+    ["is renewed after a long outage", false, undefined],
+    ["is lost in a long outage, if another run has taken it", true, "has lost the Lease"],
+  ])("%s", async (_title, isTaken, failure) => {
+    let isDown = true;
+    const { kubectl, takeOver } = server({ refuse: () => (isDown ? new Error("no connection") : undefined) });
     const lease = await Lease.acquire(kubectl, "dev");
-    await vi.advanceTimersByTimeAsync(21_000);
-    lease.assertHeld();
-    await vi.advanceTimersByTimeAsync(20_000);
-    expect(() => lease.assertHeld()).toThrow(/lost the Lease/);
+    await vi.advanceTimersByTimeAsync(90_000);
+    await expect(lease.confirm()).rejects.toThrow("no connection");
+    if (isTaken) takeOver();
+    isDown = false;
+    if (failure === undefined) await lease.confirm();
+    else await expect(lease.confirm()).rejects.toThrow(failure);
   });
 });

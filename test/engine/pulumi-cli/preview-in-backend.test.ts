@@ -4,6 +4,7 @@ import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { openPulumi } from "../../../src/engine/pulumi-cli/pulumi-cli.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
+import { previewWith } from "../../support/run-engine.ts";
 import { temporaryWorkspace } from "../../support/temporary-files.ts";
 
 /** A user is logged in; `stacks` are the stacks in that backend. */
@@ -39,7 +40,8 @@ test("a preview creates no stack in the user's backend: it uses a temporary loca
   const directory = join(workspace.stateDir, "preview");
   const here = pathToFileURL(join(directory, "state")).href;
   expect(existsSync(directory)).toBe(true);
-  await cli.preview(false);
+  await previewWith(cli.deployer());
+  cli[Symbol.dispose]();
   expect(calls()).toEqual([
     `${here}|stack init dev --no-select --non-interactive`,
     // A preview does not show it, so it is not required yet.
@@ -52,7 +54,7 @@ test("a preview creates no stack in the user's backend: it uses a temporary loca
 
 test("a stack that exists in the backend is previewed there, by its full name", async () => {
   const { cli, calls } = await openOn("acme/shop/dev", true, { fullName: "acme/shop/dev" });
-  await cli.preview(true);
+  await previewWith(cli.deployer(), true);
   expect(calls()).toEqual(["|preview --json --stack acme/shop/dev --non-interactive"]);
 });
 

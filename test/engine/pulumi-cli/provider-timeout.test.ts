@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { plainHome } from "../../../src/engine/inventory/stack-home.ts";
 import { planChanges } from "../../../src/engine/planner/changes.ts";
-import type { CheckedStack } from "../../../src/engine/pulumi-cli/check-stack.ts";
+import type { PulumiPlan } from "../../../src/engine/pulumi-cli/pulumi-plan.ts";
 import { supervise } from "../../../src/engine/pulumi-cli/supervise.ts";
 import { planWaves } from "../../../src/engine/runtime/waves.ts";
 import type { Session } from "../../../src/engine/session/session.ts";
@@ -36,7 +36,7 @@ test.each([
   const cluster = new FakeCluster([]);
   const [kubectl, home, waves] = [cluster.kubectl, plainHome("dev"), planWaves([desired(db)])];
   const plan = await planChanges(kubectl, home, waves);
-  const checked = { objects: waves.flatMap(({ objects }) => objects), cluster: { kubectl, home, plan, earlier: [] } };
+  const checked = { objects: waves.flatMap(({ objects }) => objects), cluster: { kubectl, home, plan } };
   let [runs, minutes] = [0, 0];
   const clock = vi.spyOn(performance, "now").mockImplementation(() => minutes * 60_000);
   onTestFinished(() => clock.mockRestore());
@@ -54,7 +54,7 @@ test.each([
     return { failure: "the provider has timed out", isRepeatable };
   };
   const session = { log, timeoutSeconds: 300 } as unknown as Session;
-  const result = await supervise(session, checked as unknown as CheckedStack, pulumiUp).then(
+  const result = await supervise(session, checked as unknown as PulumiPlan, {}, pulumiUp).then(
     () => "deployed",
     (error: Error) => error.message,
   );

@@ -18,13 +18,14 @@ import { preparePulumiProject } from "../../../src/engine/pulumi-cli/pulumi-proj
 import { readPulumiState, withSshKey, withUndoneSteps } from "../../../src/engine/pulumi-cli/pulumi-state.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { type Registration, unknown } from "../../../src/engine/runtime/registration.ts";
-import { readTarget } from "../../../src/engine/targets.ts";
+import { readTarget, type Target } from "../../../src/engine/targets.ts";
 import { kubernetes, object, registration } from "../../support/engine-objects.ts";
 import { failureOf } from "../../support/failure.ts";
 import { fakeProgram } from "../../support/fake-program.ts";
 import { loginTo } from "../../support/pulumi-login.ts";
 import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 import { type ApiRequest, isWrite, lineOf, refuse } from "../../support/fake-api/requests.ts";
+import { deployWith, previewWith } from "../../support/run-engine.ts";
 import { temporaryWorkspace } from "../../support/temporary-files.ts";
 
 const files = {
@@ -505,7 +506,14 @@ esac`,
     };
     const asked: (readonly DataLoss[])[] = [];
     const confirm = (losses: readonly DataLoss[]) => (asked.push(losses), Promise.reject(new Error("no")));
-    const cli = await openPulumi({ ...settings, ...(options.prompts === true && { confirm }) });
+    const asks = { ...settings, ...(options.prompts === true && { confirm }) };
+    const opened = await openPulumi(asks);
+    const cli = {
+      ...opened,
+      up: async (targets?: Target[]) => (await deployWith(opened.deployer(targets), asks)).outputs,
+      preview: (json: boolean, targets?: Target[], expectsNoChange?: boolean) =>
+        previewWith(opened.deployer(targets), json, expectsNoChange),
+    };
     return {
       cli,
       cluster,
@@ -602,12 +610,11 @@ esac`,
       ["always in edition 4", "Retain", 4, undefined],
       ["also if only the provider thinks so", "Delete", 3, { revisionHistoryLimit: 2 }],
     ])("changes nothing %s", async (_title, whenDeleted, edition, change) => {
-      const { cli, calls, cluster } = await open(whenDeleted, edition, change);
+      const { cli, calls } = await open(whenDeleted, edition, change);
       expect(await failureOf(() => cli.up())).toMatch(
         /StatefulSet apps\/db: spec\.\w+ is immutable; delete it without its claims/,
       );
       expect(ups(calls)).toEqual([]);
-      expect(cluster.objects.filter(({ kind }) => kind === "Lease")).toEqual([]);
     });
 
     test("warns before edition 4 if no data are lost", async () => {
@@ -630,14 +637,10 @@ esac`,
     expect(ups(calls)).toHaveLength(1);
   });
 
-  test("refuses an object of others, and a stack whose Lease another run holds", async () => {
+  test("refuses an object of others", async () => {
     const foreign = await openOn({ exports: [full], live: [object("ConfigMap", "new", { namespace: "apps" })] });
     expect(await failureOf(() => foreign.cli.up())).toContain("does not belong to the stack");
-    const spec = { holderIdentity: "a restore", renewTime: new Date().toISOString(), leaseDurationSeconds: 3600 };
-    const lease = object("Lease", "quorum-dev", { namespace: "quorum-system", spec });
-    const locked = await openOn({ exports: [full], live: [lease] });
-    expect(await failureOf(() => locked.cli.up())).toContain("is being changed by another run (a restore");
-    expect([...ups(foreign.calls), ...ups(locked.calls)]).toEqual([]);
+    expect(ups(foreign.calls)).toEqual([]);
   });
 
   test("detaches the claims of a removed StatefulSet before Pulumi deletes it", async () => {

@@ -29,9 +29,12 @@ test("a workload that the CLI has changed is diagnosed while it waits, and every
   let reads = 0;
   const read = () => Promise.resolve([deployment("old", 1), deployment("web", reads++ === 0 ? 1 : 2)]);
   const runCli = () => reported.promise.then(() => ({ failure: "pulumi up failed" }));
-  const { lines } = await diagnoseDuring(runCli, read, { kubectl, services, log: reported.resolve });
+  const { diagnoses } = await diagnoseDuring(runCli, read, { kubectl, services, log: reported.resolve });
   expect(await reported.promise).toMatch(/^web was killed at its memory limit; raise services\.web\.resources/);
-  expect(lines.map((line) => line.slice(0, 14))).toEqual(["old was killed", "web was killed"]);
+  expect(diagnoses.flatMap(({ lines }) => lines).map((line) => line.slice(0, 14))).toEqual([
+    "old was killed",
+    "web was killed",
+  ]);
 });
 
 test("the CLI is stopped for a changed Deployment that is stuck beyond its deadline, which has then failed", async () => {

@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from "vitest";
 import { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
-import { closeConnections, keepConnections } from "../../../src/engine/rollout/old-connections.ts";
+import { closeConnections, findCopies, keepConnections } from "../../../src/engine/rollout/old-connections.ts";
 import { identityOf, type KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { object } from "../../support/engine-objects.ts";
 import { installedCopy } from "../../support/installed-copy.ts";
@@ -66,12 +66,16 @@ test("the copies of several runs stay while a pod terminates, and for a run that
   const { cluster, kubectl, copies } = await open(stopping);
   for (const port of [80, 81]) await keepConnections(kubectl, [{ live: policy(on(port)), object: policy(on(82)) }]);
   const lines: string[] = [];
-  await closeConnections([policy({})], { kubectl, timeoutSeconds: 0, log: (line) => lines.push(line) });
+  await closeConnections(await findCopies(kubectl, [policy({})]), {
+    kubectl,
+    timeoutSeconds: 0,
+    log: (line) => lines.push(line),
+  });
   expect(lines.at(-1)).toContain("warning: pod web-1 has not stopped");
   const settings = { kubectl, timeoutSeconds: 600, log: () => cluster.remove(stopping) };
-  await closeConnections([policy({}, "api")], settings);
+  await closeConnections(await findCopies(kubectl, [policy({}, "api")]), settings);
   expect(copies()).toHaveLength(2);
-  await closeConnections([policy({})], settings);
+  await closeConnections(await findCopies(kubectl, [policy({})]), settings);
   expect(copies()).toEqual([]);
 });
 

@@ -46,7 +46,7 @@ async function verify(store = "bucket"): Promise<string[]> {
   vi.doMock("../../../src/operations/stack/open-cluster.ts", () => ({
     openStackCluster: () => Promise.resolve({ config, kubectl: cluster.kubectl }),
   }));
-  const { verifyBackups } = await import("../../../src/operations/deploy/steps.ts");
+  const { verifyBackups } = await import("../../../src/operations/deploy/phases/verify.ts");
   const lines: string[] = [];
   const log = (line: string) => void lines.push(line);
   await verifyBackups({ stack: { config: () => config }, options: { timeoutSeconds: 0 }, log } as unknown as Run);

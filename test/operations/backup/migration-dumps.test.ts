@@ -1,11 +1,10 @@
 import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { parseConfig } from "../../../src/config/parse.ts";
-import type { PlannedRollout } from "../../../src/engine/engine.ts";
 import type { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import { templateOf } from "../../../src/engine/kubernetes/live-fields.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
-import type { Deployment, DeployRun } from "../../../src/operations/deploy/deployment.ts";
-import { guardingMigrations } from "../../../src/operations/deploy/guard-migrations.ts";
+import type { Deployment, PlannedRun } from "../../../src/operations/deploy/deployment.ts";
+import { guardMigrations } from "../../../src/operations/deploy/guard-migrations.ts";
 import { migratedDatabases } from "../../../src/plan/workloads/index.ts";
 import { object } from "../../support/engine-objects.ts";
 import { shopSections } from "../../support/shop-stack.ts";
@@ -76,16 +75,16 @@ interface Given {
   readonly context?: string | undefined;
 }
 
-function deploy({ config = {}, options, deployment, job = migration("migrate-1"), live, context }: Given = {}) {
+async function deploy({ config = {}, options, deployment, job = migration("migrate-1"), live, context }: Given = {}) {
   const stack = { name: "prod", config: () => configOf(config) };
   const run = { stack, options: { stack: "prod", timeoutSeconds: 9, ...options }, log: said.push.bind(said) };
   const changes = [{ object: job, live, action: "create", fields: [], desired: {} }];
-  const rollout = { kubectl: kubectl(), changes, contextHash: () => context } as unknown as PlannedRollout;
-  const all: Deployment = { caller: "command", app: { from: "checkout" }, ...deployment };
-  return guardingMigrations(run as unknown as DeployRun, all, async (beforeWrite) => {
-    await beforeWrite?.(rollout);
-    return { outputs: {} };
+  const plan = { cluster: { kubectl: kubectl(), plan: { changes } }, contextHash: () => context };
+  const mark = await guardMigrations({ ...run, plan } as unknown as PlannedRun, {
+    app: { from: "checkout" },
+    ...deployment,
   });
+  await mark?.();
 }
 
 describe("a database is dumped", () => {
@@ -114,7 +113,7 @@ it.each<[string, Given]>([
   ["in edition 4", { config: { edition: 4 } }],
   ["with the key off", { config: { backup: { beforeMigrations: false } } }],
   ["with --skip-backup", { options: { "skip-backup": true } }],
-  ["by dev", { deployment: { caller: "dev" } }],
+  ["by dev", { deployment: { recordsRelease: false } }],
   ["by a rollback", { deployment: { app: { from: "release" } } }],
   ["for a migration that has run", { live: migration("migrate-1", ended("Complete")) }],
   ["for a failed one that is not repeated", { live: migration("migrate-1", ended("Failed")) }],

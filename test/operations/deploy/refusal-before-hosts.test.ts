@@ -77,7 +77,11 @@ describe.each([
     const { code, text, hasRunSteps } = await run(`up --stack live${flags}`, change, login || {});
     expect(text).toContain(says);
     expect(code).not.toBe(0);
-    expect([hasRunSteps, existsSync(started), writes]).toEqual([false, false, []]);
+    // Pulumi's plan needs the Lease, which is no part of the stack.
+    const lease = flags.includes("cli")
+      ? ["create", "delete"].map((verb) => `${verb} leases quorum-system/quorum-live`)
+      : [];
+    expect([hasRunSteps, existsSync(started), writes]).toEqual([false, false, lease]);
   });
 
   test("stops pulumi up before it declares a host step", async () => {
@@ -121,12 +125,12 @@ test.each<{ of: string; change?: object; arrange?: (cluster: StoredCluster) => v
       const apiVersion = "coordination.k8s.io/v1";
       cluster.put(object("Lease", "quorum-live", { apiVersion, namespace: "quorum-system", spec }));
     },
-    says: "is being changed by another run",
+    says: "is being changed by a colleague",
   },
 ])("on a cluster, $of stops up before the first host step", async ({ change, arrange, says }) => {
   const { cluster, run, writes } = await openDeployed();
   arrange?.(cluster);
-  const { text, hasRunSteps } = await run("up --stack live", change);
+  const { text, hasRunSteps } = await run("up --stack live --timeout 2", change);
   expect(text).toContain(says);
   expect([hasRunSteps, writes]).toEqual([false, []]);
 });
@@ -145,10 +149,19 @@ test.each([
   expect([code, isRepaired], text).toEqual([0, true]);
 });
 
-test("the app's policy does not keep an operation from running the host steps", async () => {
-  const { run } = await openHosts();
-  expect(await run("up --stack live", { ...violation, policy: {} })).toMatchObject({ code: 0 });
-  const { text, hasRunSteps } = await run("control-plane replace two --stack live --yes", violation);
-  expect(text).toContain("violates the policy, so only the hosts were changed");
-  expect(hasRunSteps).toBe(true);
-});
+test.each(["direct", "cli"])(
+  "the app's policy does not keep an operation from running the host steps: %s",
+  async (engine) => {
+    const { run } = await openHosts();
+    expect(await run("up --stack live", { ...violation, policy: {} })).toMatchObject({ code: 0 });
+    fakePulumi();
+    const login = engine === "cli" ? { PULUMI_BACKEND_URL: "s3://state" } : {};
+    const { text, hasRunSteps } = await run(
+      `control-plane replace two --stack live --yes --engine ${engine}`,
+      violation,
+      login,
+    );
+    expect(text).toContain("violates the policy, so only the hosts were changed");
+    expect(hasRunSteps).toBe(true);
+  },
+);

@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
+import { runtime } from "@pulumi/pulumi";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { imageVariable } from "../../../components/image/context-hash.ts";
 import { Repository } from "../../../src/oci/repository.ts";
@@ -206,11 +207,11 @@ test("other clones keep a rebuilt image until a rollback restores the earlier on
   expect([(await run(up, "one")).code, events(), digest()]).toEqual([0, [], rebuilt]);
 
   // As if the rebuild had come while this run was being prepared.
-  server.intercept = ({ resource, query }) => {
-    if (resource === "leases") delete server.intercept;
+  server.intercept = ({ verb, resource, query }) => {
+    if (verb === "create" && resource === "leases") delete server.intercept;
     return query.get("labelSelector")?.includes(`${releaseLabel}=live`) === true ? items([]) : undefined;
   };
-  expectOutput(await run(up, "one"), "this run has missed the rebuild of web", 3);
+  expectOutput(await run(up, "one"), "so it is planned again");
   expect(digest()).toBe(rebuilt);
   await run(up, "two");
   expect(events()).toEqual(["build --pull"]);
@@ -249,4 +250,22 @@ test("stacks of one cluster delete only their own images, and promote them", asy
   await run("down --stack staging --yes", "four", files);
   expectOutput(await run("up --stack live --images-from live", "one"), "deleted 1 image");
   expect([await pull(), await ofStaging()]).toEqual([["base", "three"], 0]);
+});
+
+test("a refused run builds nothing, a build holds no Lease, and the program then runs only once more", async () => {
+  const { run, events, server } = await newServer();
+  const up = "up --stack live";
+  await run(up, "one");
+  const web = { ...stack.services.web, env: { DB_PASSWORD: "in-the-clear" } };
+  const violating = { ...stack, policy: { mandatory: ["no-plain-secrets"] }, services: { web } };
+  expectOutput(await run(up, "two", { "Pulumi.live.yaml": violating }), "violates the policy", 3);
+  expect(events()).toEqual([]);
+
+  const runs = vi.spyOn(runtime, "setMockOptions");
+  onTestFinished(() => runs.mockRestore());
+  const beforeLease: string[][] = [];
+  server.intercept = ({ verb, resource }) =>
+    void (verb === "create" && resource === "leases" && beforeLease.push(events()));
+  expectOutput(await run(up, "two"), "release 2 is deployed");
+  expect([beforeLease, runs.mock.calls.length]).toEqual([[[expect.stringMatching(/^build/)]], 2]);
 });

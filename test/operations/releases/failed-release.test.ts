@@ -56,7 +56,7 @@ test("alerts, quotas and autoscalers return with the app, and status lists the s
   const before = objects();
   expect(Object.keys(before)).toContain("ConfigMap/monitoring/prometheus-rules");
   const bad = { web: web(crash, { port: 3000, scrape: true, calls: ["api"] }), api: { ...scaled, scrape: true } };
-  expect(await run("up", 1, bad)).toMatch(/^release 2 failed; release 1 serves$/m);
+  expect(await run("up", 1, bad)).toMatch(/\nrelease 2 failed; release 1 serves\nfix the cause and run up again\n$/);
   expect(objects()).toEqual(before);
   const status = JSON.parse((await run("status --json", 0, bad)).replace(/^stack .*/m, "")) as object;
   expect(status).toMatchObject({
@@ -70,7 +70,7 @@ test("before edition 4, only the service that asks for it returns, so no release
   const before = objects();
   const bad = { web: web(crash, { rollback: true, port: 3000 }), worker: worker({ V: "2" }) };
   expect(await run("up", 1, bad)).toContain(
-    "release 2 failed; new pods serve worker, old pods serve web; to undo it: npx quorum rollback",
+    "release 2 failed; new pods serve worker, old pods serve web\nto undo it: npx quorum rollback",
   );
   expect(await run("status", 0, bad)).toContain("the app may be a mix of releases");
   await run("rollback", 0, bad);

@@ -235,15 +235,16 @@ test("up goes on if its API server fails between storing its secrets or its rele
   expect([unanswered.sort(), running()]).toEqual([["configmaps", "secrets"], { PAY_KEY: "value-1" }]);
 });
 
-test("a deployment stops if a colleague has stored a value while it was being prepared", async () => {
+test("a deployment takes the value that a colleague has stored while it was being prepared", async () => {
   const { cluster, server, run, set, running, stores } = await team();
   await run("up", { env: local("value-1") });
   const before = stores();
   await set("value-2");
-  const after = stores();
+  // This fake gives every object the same version.
+  const after = stores().map((store) => ({ ...store, metadata: { ...store.metadata, resourceVersion: "2" } }));
   cluster.put(...before);
-  server.intercept = ({ resource }) => void (resource === "leases" && cluster.put(...after));
-  expectOutput(await run("up"), "after this run had chosen its value", 1);
+  server.intercept = ({ verb, resource }) => void (verb === "create" && resource === "leases" && cluster.put(...after));
+  expectOutput(await run("up"), "so it is planned again");
   expect(running()).toEqual({ PAY_KEY: "value-2" });
 });
 

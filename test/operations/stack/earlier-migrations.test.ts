@@ -36,7 +36,8 @@ async function interrupted(phase: "Running" | "Pending") {
   const containerStatuses = phase === "Running" ? [{ name: "migrate", containerID: "1", state: { running: {} } }] : [];
   cluster.put({ ...job, status: {} }, { ...pod, status: { phase, containerStatuses } });
   writes.length = 0;
-  const end = () => cluster.put(job, { ...pod, status: { phase: "Succeeded" } });
+  const ended = containerStatuses.map((container) => ({ ...container, state: { terminated: { exitCode: 0 } } }));
+  const end = () => cluster.put(job, { ...pod, status: { phase: "Succeeded", containerStatuses: ended } });
   return { cluster, server, writes, run, name, end, names: () => jobs().map(({ metadata }) => metadata.name) };
 }
 

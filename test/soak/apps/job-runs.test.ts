@@ -143,7 +143,7 @@ describe("a job that runs once", () => {
     const changed = { once: { ...once, command: ["perl", "-e", "print 43"] } };
     const { code, stderr } = await stack.tryUp(sections({ ...changed, ...failing }));
     expect(code).toBe(1);
-    expect(stderr).toMatch(/failing failed; fix the cause and run up again.*\nfailing exited with code/);
+    expect(stderr).toMatch(/failing failed:\nfailing exited with code[^]*\nfix the cause and run up again/);
     const { stdout } = await stack.up(sections(changed));
     expect(stdout).toMatch(/^- batch\/v1 Job jobs-apps\/failing-[0-9a-f]{10}$/m);
   });

@@ -7,9 +7,9 @@ import { down } from "../../../src/engine/direct/direct-down.ts";
 import { inventoryIdentity } from "../../../src/engine/inventory/inventory.ts";
 import { Kubectl } from "../../../src/engine/kubernetes/kubectl.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
-import { preview } from "../../../src/engine/direct/direct-preview.ts";
 import type { Session } from "../../../src/engine/session/session.ts";
-import { up } from "../../../src/engine/direct/direct-up.ts";
+import { Lease } from "../../../src/engine/inventory/lease.ts";
+import { preview, up } from "../../support/run-engine.ts";
 import { toolPath } from "../../../src/local/tools.ts";
 import { failureOf } from "../../support/failure.ts";
 import type { Wanted } from "../../engine/fixtures/generic.ts";
@@ -258,7 +258,7 @@ describe("the direct engine on a real API server", () => {
     expect(await saying(up(session(expected)))).toEqual(["nothing to change: 2 objects, 0 host steps"]);
   });
 
-  test("is rejected with the holder's name while another run holds the Lease, and continues once it expires", async () => {
+  test("the Lease is refused with the holder's name, and taken once it has expired", async () => {
     const lease = (renewTime: string) => ({
       apiVersion: "coordination.k8s.io/v1",
       kind: "Lease",
@@ -274,11 +274,11 @@ describe("the direct engine on a real API server", () => {
     await client.program.call(["create", "-f", "-"], {
       input: JSON.stringify(lease(new Date().toISOString().replace("Z", "000Z"))),
     });
-    expect(await failureOf(() => up(session([space(), settings("a", {})])))).toMatch(
-      /^stack engine-test-\d is being changed by another run \(elsewhere\/1\/somebody, since 2026-01-01T00:00:00/,
+    expect(await failureOf(() => Lease.acquire(client, stack))).toMatch(
+      /^stack engine-test-\d is being changed by elsewhere\/1\/somebody \(since 00:00:00 UTC\)/,
     );
     await client.program.call(["replace", "-f", "-"], { input: JSON.stringify(lease("2020-01-01T00:00:00.000000Z")) });
-    await up(session([space(), settings("a", {})]));
+    await (await Lease.acquire(client, stack)).release();
     const left = await shownLease("--ignore-not-found", "-o", "name");
     expect(left).toBe("");
   });
@@ -288,8 +288,11 @@ describe("the direct engine on a real API server", () => {
     const many = Array.from({ length: 1000 }, (_, index) => settings(`many-${index}`, { x: "1" }));
     const script = `
       import { readFileSync } from "node:fs";
-      const { up } = await import(${JSON.stringify(join(projectRoot, "src/engine/direct/direct-up.ts"))});
+      const { up } = await import(${JSON.stringify(join(projectRoot, "test/support/run-engine.ts"))});
+      const { Lease } = await import(${JSON.stringify(join(projectRoot, "src/engine/inventory/lease.ts"))});
+      const { Kubectl } = await import(${JSON.stringify(join(projectRoot, "src/engine/kubernetes/kubectl.ts"))});
       const given = JSON.parse(readFileSync(process.argv[1], "utf8"));
+      await Lease.acquire(new Kubectl({ path: given.kubectl, access: ${JSON.stringify({ kubeconfig })} }), given.config.stack);
       await up({ ...given, tools: { kubectl: async () => given.kubectl }, log: () => undefined });`;
     const { workspace, program, config } = session([space(), ...many]);
     // Too long for a command-line argument.
@@ -313,6 +316,7 @@ describe("the direct engine on a real API server", () => {
     await ended;
     const holder = await shownLease("-o", "jsonpath={.spec.holderIdentity}");
     expect(holder.startsWith(`${hostname()}/${child.pid ?? ""}/`)).toBe(true);
+    await using _lease = await Lease.acquire(client, stack);
     await up(session([space()]));
     const left = JSON.parse(
       await client.program.call(["get", "configmaps", "-n", stack, "-l", `quorum.dev/stack=${stack}`, "-o", "json"]),

@@ -126,7 +126,7 @@ const refusals: readonly Refusal[] = [
       onTestFinished(async () => void (await kubectl(["delete", "--filename=-"], lease)));
       return {};
     },
-    says: (stack) => [`stack ${stack} is being changed by another run (a colleague, since `, "wait until it ends"],
+    says: (stack) => [`stack ${stack} is being changed by a colleague (since `, "this run has waited"],
   },
   {
     of: "a mistake in the stack file",

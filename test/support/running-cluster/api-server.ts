@@ -34,6 +34,9 @@ export function callApi(store: Store, request: ApiRequest): ApiAnswer {
   if (!["create", "update", "apply", "patch", "delete"].includes(verb)) return emptyAnswer(request);
   const live = stored.find((object) => selects(request, object));
   if (live === undefined && verb !== "create" && verb !== "apply") return notFound(request);
+  const expected = valueAt(body, [verb === "delete" ? "preconditions" : "metadata", "resourceVersion"]);
+  if (live?.kind === "Lease" && expected !== undefined && expected !== live.metadata["resourceVersion"])
+    return refuse("Conflict", "the object has been modified");
   if (live !== undefined && verb === "delete") {
     if (live.kind === "Pod") terminate(store, live);
     else store.remove(live);
@@ -54,11 +57,12 @@ function admit(given: KubeObject, live: KubeObject | undefined, verb: string): K
   const restartedAt = live && valueAt(templateOf(live), ["metadata", "annotations", restartAnnotation]);
   const kept = verb === "apply" && restartedAt !== undefined ? merged(restartPatch(restartedAt), given) : given;
   const object = sorted(given.kind === "PersistentVolumeClaim" ? bound(given) : kept) as KubeObject;
-  const { uid, creationTimestamp, generation = 0 } = mapOf(live?.metadata);
+  const { uid, creationTimestamp, generation = 0, resourceVersion = 0 } = mapOf(live?.metadata);
   const isSame = live !== undefined && JSON.stringify(live["spec"]) === JSON.stringify(object["spec"]);
   const metadata = {
     ...object.metadata,
-    ...{ uid, creationTimestamp, generation: Number(generation) + (isSame ? 0 : 1), resourceVersion: "1" },
+    ...{ uid, creationTimestamp, generation: Number(generation) + (isSame ? 0 : 1) },
+    resourceVersion: String(Number(resourceVersion) + 1),
     managedFields: [{ manager: "quorum", operation: "Apply" }],
   };
   const status = given.kind === "Ingress" ? { loadBalancer: { ingress: [{ ip: "127.0.0.1" }] } } : object["status"];

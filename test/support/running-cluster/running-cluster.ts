@@ -30,6 +30,8 @@ export class RunningCluster {
   pullSeconds: PullSeconds = () => 0;
   /** Called after each request that changes the cluster. */
   onWrite: (() => void) | undefined;
+  /** Gets each request first, and may answer it. */
+  intercept: ((request: ApiRequest) => ApiAnswer | undefined) | undefined;
   /** The local ports that stand for those of Traefik's pod. @default it cannot be reached */
   traefikPorts: Readonly<Record<string, number>> = {};
   /** The local ports of the servers that stand for all pods, by their answer. */
@@ -70,6 +72,8 @@ export class RunningCluster {
   }
 
   #respond(request: ApiRequest): ApiAnswer {
+    const intercepted = this.intercept?.(request);
+    if (intercepted !== undefined) return intercepted;
     if (this.#reconciledAt !== Date.now()) this.#reconcile();
     if (request.verb === "portforward") return this.#forward(request);
     if (request.verb === "exec") return forbidden(request);

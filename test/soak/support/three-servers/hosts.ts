@@ -64,14 +64,15 @@ export function lossSteps(step: Step, cluster: Cluster): void {
         await site.withOutage("site", async () => {
           const generation = () => cluster.kubectl("get deployment web -n apps -o 'jsonpath={.metadata.generation}'");
           const before = await generation();
-          // As after a login through that host.
-          const kubeconfig = ".quorum/prod.kubeconfig";
-          shop.write({ [kubeconfig]: shop.read(kubeconfig).replace(/(?<=server: https:\/\/)[^:]+/, lost.address) });
           shop.edit({ "services/web/env/DEPLOYED_AT": String(Date.now()) });
           await shop.commit();
           const running = shop.start(up);
           await running.until(async () => (await generation()) !== before);
-          expect(await shop.typed(`ss -Htnp state established dst ${lost.address}:6443`)).toMatch(/"(node|MainThread)/);
+          // As after a login through that host. The command's own login would undo an earlier edit, and it reads the file for each request.
+          const kubeconfig = ".quorum/prod.kubeconfig";
+          shop.write({ [kubeconfig]: shop.read(kubeconfig).replace(/(?<=server: https:\/\/)[^:]+/, lost.address) });
+          const connections = () => shop.typed(`ss -Htnp state established dst ${lost.address}:6443`);
+          await running.until(async () => /"(node|MainThread)/.test(await connections()));
           await lost.powerOff();
           fixture.pointAt(...cluster.servers.filter((server) => server !== lost));
           expect(await running.ended).toBe(0);

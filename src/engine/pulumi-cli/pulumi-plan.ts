@@ -1,12 +1,12 @@
 import { stackLabel } from "../../../components/platform/stack-labels.ts";
 import { defaultsOfValues } from "../../config/schema/editions.ts";
 import { reappliedAnnotation } from "../../program/run-annotations.ts";
-import { Interrupted } from "../../system/errors.ts";
+import { asFailure, Interrupted } from "../../system/errors.ts";
+import type { PlannedCluster, StackPlan } from "../engine.ts";
 import { liveEntry } from "../inventory/adopt.ts";
 import { lossesOfRemoval } from "../inventory/data-loss.ts";
 import { findHome, OwnerQuestion } from "../inventory/find-home.ts";
 import { type InventoryEntry, inventoryIdentity, readInventory, unionOf } from "../inventory/inventory.ts";
-import { Lease } from "../inventory/lease.ts";
 import { isOurs, plainHome, type StackHome } from "../inventory/stack-home.ts";
 import { isForbidden, type Kubectl, type KubectlTarget } from "../kubernetes/kubectl.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
@@ -22,11 +22,11 @@ import { stateEntries } from "./state-objects.ts";
 import { skipAwaitAnnotation } from "./annotate-run.ts";
 import { evaluateObjects, type UnbuiltProgram } from "../session/evaluate-objects.ts";
 
-/** A run of Pulumi's engine that is to be checked. */
+/** A run of Pulumi's engine that is to be planned. */
 export interface PulumiRun {
   /** Undefined while the stack's hosts are not a cluster. */
   readonly access: KubectlTarget | undefined;
-  /** Whether it changes the cluster. It then takes the stack's Lease. */
+  /** Whether it changes the cluster, so that its account must be allowed to try the changes. */
   readonly isUp: boolean;
   /** Whether a cluster that cannot be read is only a warning, as for a preview, or if host steps may repair it. */
   readonly mayBeDown: boolean;
@@ -37,42 +37,37 @@ export interface PulumiRun {
 }
 
 /** A stack in its cluster. */
-interface OpenStack {
-  readonly access: KubectlTarget;
-  readonly kubectl: Kubectl;
-  readonly home: StackHome;
+interface OpenStack extends Omit<PlannedCluster, "plan"> {
   /** The ConfigMap of the direct engine, if that engine was the last to change the stack. */
   readonly inventory: KubeObject | undefined;
 }
 
-/** A stack that Pulumi's engine may change. Disposing it releases the Lease. */
-export interface CheckedStack extends UnbuiltProgram, AsyncDisposable {
-  /** Undefined if only the policy was checked. `earlier` has the migrations that had not ended when the run began. */
-  readonly cluster: (OpenStack & { readonly plan: ChangePlan; readonly earlier: readonly KubeObject[] }) | undefined;
+/** The plan of a run of Pulumi's engine. */
+export interface PulumiPlan extends StackPlan, Pick<UnbuiltProgram, "resources"> {
+  readonly cluster: (OpenStack & PlannedCluster) | undefined;
 }
 
-/**
- * Runs the checks of the direct engine for a run of Pulumi's: the policy, and the planner. Builds no image, and changes no object.
- *
- * @throws what the direct engine would throw
- */
-export async function checkStack(session: Session, run: PulumiRun): Promise<CheckedStack> {
+/** Runs the direct engine's planner for a run of Pulumi's. Builds no image, and changes no object. */
+export async function planPulumiRun(session: Session, run: PulumiRun): Promise<PulumiPlan> {
   const stack = await openStack(session, run);
-  if (stack?.inventory !== undefined) await session.checkEngine?.(stack.kubectl);
   const program = await evaluateForPulumi(session, stack && run.access);
-  session.enforcePolicy?.(program.objects, session.log);
-  const lease = run.isUp && stack !== undefined ? await acquireIfPermitted(stack, session.log) : undefined;
-  const release = async () => lease?.release();
+  const plan = { ...program, images: [], hostSteps: [], userLosses: [], isSettled: false, cluster: undefined };
+  return compareForPulumi(session, plan, run, stack);
+}
+
+/** Compares the objects of a plan with the cluster as it is now. */
+export async function compareForPulumi<Plan extends PulumiPlan>(
+  session: Session,
+  plan: Plan,
+  run: PulumiRun,
+  stack: OpenStack | undefined = plan.cluster,
+): Promise<Plan> {
   try {
-    const earlier =
-      (run.isUp && stack !== undefined ? await session.awaitMigrations?.(stack.kubectl) : undefined) ?? [];
-    const cluster = stack && { ...stack, earlier, plan: await planForPulumi(session, stack, program, run) };
-    return { ...program, cluster, [Symbol.asyncDispose]: release };
+    return { ...plan, cluster: stack && { ...stack, plan: await planForPulumi(session, stack, plan, run) } };
   } catch (error) {
-    await release();
-    if (run.isUp || !isForbidden(error)) throw error;
+    if (run.isUp || !isForbidden(error)) return { ...plan, cluster: undefined, failure: asFailure(error) };
     session.log(`warning: only the policy is checked, as this account may not try the changes: ${firstLine(error)}`);
-    return { ...program, cluster: undefined, [Symbol.asyncDispose]: release };
+    return { ...plan, cluster: undefined };
   }
 }
 
@@ -107,16 +102,6 @@ async function evaluateForPulumi(session: Session, access: KubectlTarget | undef
     ...program,
     objects: objects.map((each) => ({ ...each, ignoreChanges: [...each.ignoreChanges, ...ignored(each.object)] })),
   };
-}
-
-async function acquireIfPermitted({ kubectl, home }: OpenStack, log: Session["log"]): Promise<Lease | undefined> {
-  return Lease.acquire(kubectl, home.name).catch((error: unknown) => {
-    if (!isForbidden(error)) throw error;
-    log(
-      `warning: a restore is not kept from running at the same time, as the stack's Lease cannot be written: ${firstLine(error)}`,
-    );
-    return undefined;
-  });
 }
 
 async function planForPulumi(

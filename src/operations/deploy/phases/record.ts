@@ -1,0 +1,67 @@
+import { LeaseLostError } from "../../../engine/inventory/lease.ts";
+import { NotReadyError } from "../../../engine/rollout/not-ready.ts";
+import { asFailure, Interrupted } from "../../../system/errors.ts";
+import { NoResponseError } from "../../../system/kube-api/api-error.ts";
+import { releaseName } from "../../records/release.ts";
+import { countKnownAdvice } from "../../releases/known-advice.ts";
+import { finishRelease, warnIfUnrecorded } from "../../releases/record-release.ts";
+import { copySecretsForBackups } from "../../secrets/copy-secrets.ts";
+import { saveSecrets } from "../../secrets/save-secrets.ts";
+import { recordEngine, usesPulumi } from "../../stack/open-engine.ts";
+import type { Deployment, WrittenRun } from "../deployment.ts";
+import { FailedRun } from "../failed-run.ts";
+import { inSequence } from "../run-steps.ts";
+import { recordHostSteps } from "../unchanged-hosts.ts";
+
+/** Stores what the write has done. @throws its failure, with what serves now */
+export async function record(run: WrittenRun, deployment: Deployment): Promise<void> {
+  using _outages = run.outages;
+  const { release, log } = run;
+  await saveRemainingSecrets(run);
+  if (deployment.isStage !== true) countKnownAdvice(run);
+  if (run.failure !== undefined) throw await recordFailure(run, asFailure(run.failure));
+  const isWhole = run.options.targets === undefined && run.isPartial !== true;
+  if (isWhole) await run.markMigrations?.();
+  await recordEngine(run);
+  const end =
+    release && (await finishRelease(release, isWhole ? "deployed" : "partial", log).catch(warnIfUnrecorded(log)));
+  if (end !== undefined) log(end.line);
+  if (usesPulumi(run)) await recordHostSteps(run);
+  await inSequence(run, deployment, [copySecretsForBackups]);
+}
+
+/** Those of a namespace that the write has created are stored also if it has failed. */
+async function saveRemainingSecrets(run: WrittenRun): Promise<void> {
+  await saveSecrets(run, run.unsavedSecrets ?? []).catch((error: unknown) => {
+    if (!(error instanceof Interrupted))
+      run.log(`warning: the secrets are not stored; run the command again: ${(error as Error).message}`);
+  });
+}
+
+/** Records a failed release. A result that nobody has seen stays "unfinished". */
+async function recordFailure(run: WrittenRun, cause: Error): Promise<FailedRun> {
+  const { release, stack, log } = run;
+  const name = release?.isNew === true ? releaseName(release.release) : "the deployment";
+  const unfinished = (reason: Error, more: string, next: string): FailedRun =>
+    new FailedRun(reason, { kind: "unfinished", state: [`${name} is unfinished${more}`], next });
+  const overtaken = (reason: Error): FailedRun =>
+    unfinished(reason, "", `to see what serves now: npx quorum status --stack ${stack.name}`);
+  if (cause instanceof LeaseLostError) return overtaken(cause);
+  if (cause instanceof NoResponseError)
+    return unfinished(
+      cause,
+      ": what was applied goes on, and nothing was rolled back",
+      "run the same command again, which waits for it, and rolls back what has failed",
+    );
+  try {
+    const end = release && (await finishRelease(release, "failed", log).catch(warnIfUnrecorded(log)));
+    // A job that is repeated, or a deployment of the other services, may be all that is missing.
+    const hasShortcut = cause instanceof NotReadyError && cause.failure.shortcut !== undefined;
+    const next =
+      end?.needsRollback === true && !hasShortcut ? `to undo it: npx quorum rollback --stack ${stack.name}` : undefined;
+    return new FailedRun(cause, { kind: "failed", state: end === undefined ? [] : [end.line], next });
+  } catch (error) {
+    if (error instanceof LeaseLostError) return overtaken(error);
+    throw error;
+  }
+}

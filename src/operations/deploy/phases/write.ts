@@ -1,0 +1,46 @@
+import type { Rollout } from "../../../engine/engine.ts";
+import { OutageWait } from "../../../system/kube-api/outage-wait.ts";
+import { type StartedRelease, startRelease, warnIfUnrecorded } from "../../releases/record-release.ts";
+import type { Addition } from "../../records/store.ts";
+import { saveSecrets } from "../../secrets/save-secrets.ts";
+import { migrationsOf, withJobLogs } from "../../stack/migration-logs.ts";
+import { usesPulumi } from "../../stack/open-engine.ts";
+import { holdCertificates } from "../certificate-steps.ts";
+import type { Deployment, PreparedRun, WrittenRun } from "../deployment.ts";
+import { guardMigrations } from "../guard-migrations.ts";
+import { watchOldPods } from "../killed-pods.ts";
+import { recordHostSteps } from "../unchanged-hosts.ts";
+
+/** Another host takes over from a failed one within this time, even on a busy machine. */
+const leastOutageSeconds = 60;
+
+/** Lets the engine change the objects. A failure is part of the result, which `record` has to store first. */
+export async function write(run: PreparedRun, deployment: Deployment): Promise<WrittenRun> {
+  const { deployer, plan, history, earlierMigrations, options, log } = run;
+  const { recordsRelease = true, followedJobs = [], onApplied } = deployment;
+  const outages = new OutageWait(Math.max(options.timeoutSeconds, leastOutageSeconds), log);
+  const oldPods = recordsRelease && !plan.isSettled ? watchOldPods(run) : undefined;
+  let release: StartedRelease | undefined;
+  let unsavedSecrets: readonly Addition[] | undefined;
+  const onRollout = async (rollout: Rollout): Promise<void> => {
+    if (recordsRelease) release = (await startRelease(run, rollout, release).catch(warnIfUnrecorded(log))) ?? release;
+    unsavedSecrets ??= await saveSecrets(run);
+  };
+  const deploy = async () => {
+    const markMigrations = await guardMigrations(run, deployment);
+    // The direct engine has run all host steps by now, so a rollout that fails can be rolled back without them.
+    const hasRunSteps = !usesPulumi(run) && run.hosts !== undefined;
+    await Promise.all([holdCertificates(run), hasRunSteps && recordHostSteps(run)]);
+    return { markMigrations, ...(await deployer.write(plan, { history, earlierMigrations, onRollout, onApplied })) };
+  };
+  const result = await withJobLogs(
+    run,
+    plan.isSettled ? [] : [...migrationsOf(run.stack.config()), ...followedJobs],
+    deploy,
+  ).catch((failure: unknown) => ({ outputs: {}, failure }));
+  const dispose = async (): Promise<void> => {
+    outages[Symbol.dispose]();
+    await oldPods?.[Symbol.asyncDispose]();
+  };
+  return { ...run, ...result, release, unsavedSecrets, oldPods, outages, [Symbol.asyncDispose]: dispose };
+}
