@@ -165,3 +165,14 @@ test("with --json, a failure is one object with its kind", async () => {
   hold(3600);
   expect(await errorOf("up --timeout 1")).toMatchObject({ kind: "locked" });
 });
+
+test("of two rollbacks that begin together, the second does not go further back", async () => {
+  const { world, run, page } = await deployed("web.v=2");
+  await run("up");
+  await commitApp(world, edit(firstSettings, ["web.v=3"]));
+  await run("up");
+  await run("rollback");
+  const { code, text } = await world.run("rollback", { overtakenAfter: Infinity });
+  expect(text).toContain("a rollback would now restore another release than then");
+  expect([code, await page()]).toEqual([3, expect.stringContaining("v=2")]);
+});
