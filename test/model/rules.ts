@@ -84,7 +84,8 @@ const rules: Readonly<Record<string, (outcome: Outcome) => Problems>> = {
   },
 
   *"a deployment never undoes a rollback that has happened since it began"({ before, after, run }) {
-    const wasRolledBack = before.last?.line.startsWith("rollback") === true && before.last.code === 0;
+    // One that has found nothing to change is no news to the deployment.
+    const wasRolledBack = before.last?.line.startsWith("rollback") === true && /is deployed$/m.test(before.last.text);
     if (run?.isOvertaken === true && run.line === "up" && wasRolledBack && before.transcript.at(-1)?.text !== "")
       yield* differences(before.objects, after.objects).map(describeDifference);
   },
