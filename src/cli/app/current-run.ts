@@ -17,9 +17,9 @@ export async function readCurrentRun(
   try {
     const held = await listHeldLeases(kubectl);
     if (held === undefined || held.length === 0) return held && null;
-    const { findHome } = await import("../../engine/inventory/find-home.ts");
-    const home = await findHome(kubectl, { stack, owner, existing: "mine", ownHosts: false }, undefined);
-    const lease = held.find(({ metadata }) => metadata.name === leaseName(home.name));
+    const { findHomeName } = await import("../../engine/inventory/find-home.ts");
+    const name = await findHomeName(kubectl, { stack, owner });
+    const lease = held.find(({ metadata }) => metadata.name === leaseName(name));
     return lease === undefined ? null : { by: describeHolder(lease), toEnd: howToEnd(lease) };
   } catch (error) {
     if (!isFailedRequest(error)) throw error;

@@ -51,6 +51,15 @@ export async function findHome(
   throw new OwnerQuestion(query(stack, found));
 }
 
+/** The name under which a stack has its Lease. It does not ask who owns older objects of that name: only a plan needs the answer. */
+export async function findHomeName(
+  kubectl: Kubectl,
+  { stack, owner }: Pick<StackClaim, "stack" | "owner">,
+  existing: ExistingChoice = "mine",
+): Promise<string> {
+  return (await findHome(kubectl, { stack, owner, existing, ownHosts: false }, undefined)).name;
+}
+
 /** Hosts are prepared with a key that only their checkout has; other checkouts use them as an existing cluster. */
 function createdOnHosts({ outputs }: Inventory): boolean {
   return (outputs as { controlPlane?: { mode?: string } } | undefined)?.controlPlane?.mode === "kubeadm";

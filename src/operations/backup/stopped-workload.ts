@@ -13,7 +13,7 @@ import {
   hasEnded,
 } from "../../engine/kubernetes/live-fields.ts";
 import { StartDeadline } from "../../engine/diagnosis/start-deadline.ts";
-import { findHome } from "../../engine/inventory/find-home.ts";
+import { findHomeName } from "../../engine/inventory/find-home.ts";
 import { Lease } from "../../engine/inventory/lease.ts";
 import { withoutKeys } from "../../plan/util/index.ts";
 import {
@@ -56,8 +56,7 @@ const reconciles = "kustomize.toolkit.fluxcd.io/reconcile";
 
 /** Only needed to wait for the stack's other runs: `up` asks who owns an older stack, and a restore must not wait for that answer. */
 export async function leaseOfStack(kubectl: Kubectl, stack: string, owner: string | undefined): Promise<Lease> {
-  const home = await findHome(kubectl, { stack, owner, existing: "mine", ownHosts: false }, undefined);
-  return Lease.acquire(kubectl, home.name);
+  return Lease.acquire(kubectl, await findHomeName(kubectl, { stack, owner }));
 }
 
 /** @throws if it does not exist, or would lose its claims when it is stopped */

@@ -1,4 +1,4 @@
-import { findHome } from "../../engine/inventory/find-home.ts";
+import { findHomeName } from "../../engine/inventory/find-home.ts";
 import { describeHolder, howToEnd, type LeaseObject } from "../../engine/inventory/lease-holder.ts";
 import { findHeldLease, Lease, LeaseHeldError, listHeldLeases } from "../../engine/inventory/lease.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
@@ -186,11 +186,10 @@ export class StackLock implements AsyncDisposable {
   }
 }
 
-/** Who owns older objects of the stack's name is asked by the plan, which must not fail here. */
 async function placeOf({ stack, options }: Run, name?: string): Promise<Place> {
   const { kubectl, config } = await openStackCluster(stack);
-  const claim = { stack: stack.name, owner: config.owner, existing: options.existing ?? "mine", ownHosts: false };
-  return { kubectl, name: name ?? (await findHome(kubectl, claim, undefined)).name };
+  const id = { stack: stack.name, owner: config.owner };
+  return { kubectl, name: name ?? (await findHomeName(kubectl, id, options.existing)) };
 }
 
 const ignoreFailure = (error: unknown): undefined => void asFailure(error);
