@@ -47,11 +47,16 @@ export class OffNodes {
       const isBlocking = deletionTimestamp === undefined && rolling.some((workload) => selects(workload, pod));
       if (!isBlocking || claimsOf(pod).length > 0 || this.#named.has(name)) continue;
       this.#named.add(name);
-      this.#log(`${specOf(pod).nodeName ?? ""} is off, so its pod ${name} is replaced on another host`);
-      await kubectl.delete("pods", pod.metadata).catch((error: unknown) => {
+      const cause = `${specOf(pod).nodeName ?? ""} is off`;
+      try {
+        await kubectl.delete("pods", pod.metadata);
+        this.#log(`${cause}, so its pod ${name} is deleted, and the rollout goes on`);
+      } catch (error) {
         if (!isForbidden(error)) throw error;
-        this.#log(`warning: this account may not delete pod ${name}, so the rollout waits for its eviction`);
-      });
+        this.#log(
+          `warning: ${cause}, and this account may not delete its pod ${name}, so the rollout waits for its eviction`,
+        );
+      }
     }
     return stranded;
   }

@@ -87,7 +87,11 @@ test.each([
     if (verb === "delete") deleted.push(name);
     return items(lists[resource] ?? []);
   });
-  const offNodes = new OffNodes(["a", "b"], () => undefined);
+  const reportedAfter: number[] = [];
+  const offNodes = new OffNodes(
+    ["a", "b"],
+    (line) => line.includes("is deleted") && reportedAfter.push(deleted.length),
+  );
   for (let look = 0; look < 2; look++) await offNodes.unblock(kubectl, [workload]);
-  expect(deleted).toEqual(Array(deletions).fill("web-lost"));
+  expect([deleted, reportedAfter]).toEqual([Array(deletions).fill("web-lost"), Array(deletions).fill(1)]);
 });
