@@ -35,3 +35,21 @@ export function outputLines(outputs: Readonly<Record<string, unknown>>): string[
   const width = Math.max(0, ...lines.map(([path]) => path.length));
   return lines.map(([path, value]) => `${path.padEnd(width)}  ${value}`);
 }
+
+/** The lines that a first pass has printed, so that a second one need not repeat them. */
+export class PrintedLines {
+  readonly #lines = new Set<string>();
+
+  /** The log of the first pass. */
+  remember(log: Log): Log {
+    return (line) => {
+      this.#lines.add(line);
+      log(line);
+    };
+  }
+
+  /** The log of the second pass. */
+  withoutRepeats(log: Log): Log {
+    return (line) => void (this.#lines.has(line) || log(line));
+  }
+}

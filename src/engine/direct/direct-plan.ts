@@ -2,6 +2,7 @@ import { asPlanOfUp } from "../../config/runner.ts";
 import { count, list } from "../../plan/util/index.ts";
 import { asFailure } from "../../system/errors.ts";
 import { isFailedRequest } from "../../system/kube-api/api-error.ts";
+import { PrintedLines } from "../../system/output.ts";
 import type { PlannedCluster, StackPlan } from "../engine.ts";
 import type { MadeImages } from "../images/image.ts";
 import { userLosses } from "../inventory/data-loss.ts";
@@ -19,8 +20,7 @@ import { type ApplySettings, isEmptyPlan } from "./apply.ts";
 export interface DirectPlan extends StackPlan {
   /** The last run of the program; undefined if it has failed. */
   readonly evaluation: Evaluation | undefined;
-  /** What that run has printed, so that the next one need not repeat it. */
-  readonly printed: ReadonlySet<string>;
+  readonly printed: PrintedLines;
   /** Set once the images are built. */
   readonly madeImages?: MadeImages;
   /** Pushes the images for a registry that this deployment has yet to start. */
@@ -28,7 +28,7 @@ export interface DirectPlan extends StackPlan {
 }
 
 /** A plan that has not been compared with the cluster. */
-export function planOf(evaluation: Evaluation, printed: ReadonlySet<string> = new Set()): DirectPlan {
+export function planOf(evaluation: Evaluation, printed = new PrintedLines()): DirectPlan {
   const { objects, images } = evaluation;
   return { ...emptyPlan, evaluation, objects, images, hostSteps: changedSteps(evaluation), printed };
 }
@@ -37,11 +37,8 @@ const emptyPlan = { objects: [], images: [], hostSteps: [], cluster: undefined, 
 
 /** @throws if targets cannot be deployed separately */
 export async function planUp(session: Session): Promise<DirectPlan> {
-  const printed = new Set<string>();
-  const log = (line: string): void => {
-    printed.add(line);
-    session.log(line);
-  };
+  const printed = new PrintedLines();
+  const log = printed.remember(session.log);
   const evaluation = await evaluate({ ...session, log, config: asPlanOfUp(session.config) }, "preview").catch(
     asFailure,
   );

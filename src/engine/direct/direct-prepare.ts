@@ -26,8 +26,7 @@ export async function buildImages(session: Session, plan: DirectPlan): Promise<D
 export async function runHostSteps(session: Session, plan: DirectPlan): Promise<DirectPlan> {
   const { evaluation, printed, madeImages } = plan;
   if (evaluation !== undefined && (plan.isSettled || isComplete(session, plan, evaluation))) return plan;
-  const log = (line: string): void => void (printed.has(line) || session.log(line));
-  return planOf(await evaluate({ ...session, log }, "up", madeImages));
+  return planOf(await evaluate({ ...session, log: printed.withoutRepeats(session.log) }, "up", madeImages));
 }
 
 /** Whether a run with the built images, and not as a dry run, would have the same result. */

@@ -63,7 +63,8 @@ export class PulumiEngine implements Engine<CliPlan> {
   }
 
   async #deployer(): Promise<ReturnType<Pulumi["deployer"]>> {
-    return (await (this.#planned ?? this.#open({}))).deployer(this.#settings.targets);
+    if (this.#planned === undefined) throw new Error("the stack is not planned yet");
+    return (await this.#planned).deployer(this.#settings.targets);
   }
 
   /** Removes what only a preview has needed. */

@@ -7,6 +7,7 @@ import type { LoginProblem } from "../hosts/reach-hosts.ts";
 import type { Session } from "../../engine/session/session.ts";
 import type { Addition } from "../records/store.ts";
 import type { StartedRelease } from "../releases/record-release.ts";
+import type { PrintedLines } from "../../system/output.ts";
 import type { OldPodWatch } from "./killed-pods.ts";
 
 export type DeployArguments = CheckoutArguments & RebuildArguments & Flags<"set-secrets" | "skip-backup" | "verbose">;
@@ -87,8 +88,7 @@ export interface PlannedRun extends LoadedRun {
 }
 
 export interface CheckedRun extends PlannedRun {
-  /** What the checks have printed, and need not repeat. */
-  readonly printed: ReadonlySet<string>;
+  readonly printed: PrintedLines;
   /** Asks about the losses that the user has not accepted yet; undefined if no one is asked. */
   readonly confirm: Session["confirm"];
   /** @default false */

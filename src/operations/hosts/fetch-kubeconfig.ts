@@ -46,7 +46,7 @@ export async function fetchKubeconfig(stack: Stack): Promise<Answer> {
   const config = stack.config();
   const isLocal = config.controlPlane.mode === "kubeadm" && config.controlPlane.local;
   const file = kubeconfigFile(workspace, stack.name);
-  const user = loginPrefix + (await personName());
+  const user = loginPrefix + (await certificateName());
   const known = authorityOf(validLogin(file) ?? "");
   const answer = await askHosts([
     ...onOwnHosts(stack, (context, host) =>
@@ -120,7 +120,7 @@ async function askHosts(scripts: readonly HostScript[]): Promise<Answer> {
 }
 
 /** A team often shares its login on the hosts, so the name is that of the user's commits. A certificate has room for 64 characters. */
-async function personName(): Promise<string> {
+async function certificateName(): Promise<string> {
   const git = await runProcess("git", ["config", "user.email"], { cwd: workspace.root }).catch(() => undefined);
   return (git?.stdout.trim() || attempt(() => userInfo().username) || "unknown").slice(0, 60);
 }

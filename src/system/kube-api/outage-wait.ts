@@ -1,3 +1,5 @@
+/** Maximum outage of the API: within this time another host takes over from a failed one, even on a busy machine. */
+export const outageSeconds = 60;
 /** A shorter outage, as while another server takes over, needs no line. */
 const quietSeconds = 5;
 
@@ -16,9 +18,9 @@ export class OutageWait implements Disposable {
   #isReported = false;
   #waited = 0;
 
-  /** @param seconds the longest wait for one outage */
+  /** @param seconds the longest wait for one outage, which is at least `outageSeconds` */
   constructor(seconds: number, log: (line: string) => void) {
-    this.#seconds = seconds;
+    this.#seconds = Math.max(seconds, outageSeconds);
     this.#log = log;
     scope.current = this;
   }

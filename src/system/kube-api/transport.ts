@@ -14,7 +14,7 @@ import { DirectConnection } from "./direct-connection.ts";
 import { explain, Fault, socketFault, stackKubeconfig } from "./faults.ts";
 import { passFence } from "./fence.ts";
 import { type KubectlTarget, readContext } from "./kubeconfig.ts";
-import { outageWait } from "./outage-wait.ts";
+import { outageSeconds, outageWait } from "./outage-wait.ts";
 import { ProxyConnection } from "./proxy-connection.ts";
 import { failureOf, isOfApiServer, textOf, warningsOf } from "./responses.ts";
 import { sharedRead } from "./shared-reads.ts";
@@ -64,8 +64,6 @@ export class ClusterLink {
 
 const links = new Map<string, ClusterLink>();
 
-/** Maximum outage of the API: within this time another host takes over from a failed one, even on a busy machine. */
-const outageSeconds = 60;
 /** Attempts until a cluster has responded once: behind its load balancer, it may not be running at all. */
 const firstAttempts = 3;
 /** An API server that starts forbids every request until it has read its roles, which takes less than this. */

@@ -1,5 +1,6 @@
 import { DeliveredError } from "../../../engine/inventory/delivered.ts";
 import { isFailedRequest } from "../../../system/kube-api/api-error.ts";
+import { PrintedLines } from "../../../system/output.ts";
 import { ignoreOutage, refuseOtherEngine, usesPulumi } from "../../stack/open-engine.ts";
 import { dataLossPrompt } from "../../stack/data-loss-prompt.ts";
 import { checkCapacity } from "../check-capacity.ts";
@@ -9,16 +10,11 @@ import { inSequence } from "../run-steps.ts";
 
 /** Refuses a plan before a host, the registry or an object has changed. The repair of hosts is only refused after their steps. */
 export async function check(run: PlannedRun, deployment: Deployment): Promise<CheckedRun> {
-  const printed = new Set<string>();
+  const printed = new PrintedLines();
   const checked = { ...run, printed, confirm: dataLossPrompt("up", run.options, run.log) };
   if (deployment.repairsHosts === true) return checked;
-  const { failure, objects } = run.plan;
-  if (failure !== undefined && objects.length === 0) throw failure;
-  const log = (line: string): void => {
-    printed.add(line);
-    run.log(line);
-  };
-  await inSequence<CheckedRun>({ ...checked, log }, deployment, [
+  await inSequence<CheckedRun>({ ...checked, log: printed.remember(run.log) }, deployment, [
+    requireObjects,
     ...(isNewApp(deployment.app) ? [checkCapacity] : []),
     ...checksOfObjects(deployment.isPreview !== true && mayRepair(run)),
   ]);
@@ -27,10 +23,13 @@ export async function check(run: PlannedRun, deployment: Deployment): Promise<Ch
 
 /** Checks the objects with their digests, under the Lease: a build takes minutes, and host steps may only now have brought a cluster. */
 export async function checkAgain(run: CheckedRun, deployment: Deployment): Promise<void> {
-  const { failure, objects } = run.plan;
+  const log = run.printed.withoutRepeats(run.log);
+  await inSequence({ ...run, log }, deployment, [requireObjects, ...checksOfObjects(false)]);
+}
+
+/** @throws the failure of a program that has declared nothing to check */
+function requireObjects({ plan: { failure, objects } }: PlannedRun): void {
   if (failure !== undefined && objects.length === 0) throw failure;
-  const log = (line: string): void => void (run.printed.has(line) || run.log(line));
-  await inSequence({ ...run, log }, deployment, checksOfObjects(false));
 }
 
 /** @param mayBeDown whether a cluster that cannot be read is no reason to stop yet */

@@ -11,14 +11,11 @@ import { guardMigrations } from "../guard-migrations.ts";
 import { watchOldPods } from "../killed-pods.ts";
 import { recordHostSteps } from "../unchanged-hosts.ts";
 
-/** Another host takes over from a failed one within this time, even on a busy machine. */
-const leastOutageSeconds = 60;
-
 /** Lets the engine change the objects. A failure is part of the result, which `record` has to store first. */
 export async function write(run: PreparedRun, deployment: Deployment): Promise<WrittenRun> {
   const { deployer, plan, history, earlierMigrations, options, log } = run;
   const { recordsRelease = true, followedJobs = [], onApplied } = deployment;
-  const outages = new OutageWait(Math.max(options.timeoutSeconds, leastOutageSeconds), log);
+  const outages = new OutageWait(options.timeoutSeconds, log);
   const oldPods = recordsRelease && !plan.isSettled ? watchOldPods(run) : undefined;
   let release: StartedRelease | undefined;
   let unsavedSecrets: readonly Addition[] | undefined;
