@@ -14,6 +14,7 @@ const secrets = [
   "monitoring.alertmanager.receivers.*.pagerduty.routingKey",
   "monitoring.alertmanager.receivers.*.slack.apiUrl",
   "monitoring.alertmanager.receivers.*.webhook.bearerToken",
+  "monitoring.dashboards.ingress.basicAuth.*",
   "monitoring.grafana.datasources.*.secureJsonData.*",
   "monitoring.loki.s3.accessKeyId",
   "monitoring.loki.s3.secretAccessKey",

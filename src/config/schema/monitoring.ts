@@ -14,7 +14,7 @@ import {
 } from "./part-keys.ts";
 import { existingMonitoring } from "./existing-monitoring.ts";
 import { prometheusSchema } from "./prometheus.ts";
-import { expose, outbound } from "./services.ts";
+import { basicAuth, expose, ingressAddress, outbound } from "./services.ts";
 import { dnsName, fields, flag, integer, list, mapping, named, text } from "./shapes.ts";
 import { s3Endpoint } from "./remote-stores.ts";
 
@@ -67,6 +67,14 @@ const dashboards = mapping({
       "Whether the stack has the page of dashboards. Default: true with platform owned, if the stack has Prometheus but not Grafana or its image, and builds images.",
     ),
   ...reached,
+  ingress: mapping({
+    ...ingressAddress.shape,
+    basicAuth: basicAuth.describe(
+      "User names and passwords that the ingress controller asks for, in place of `signIn`.",
+    ),
+  })
+    .optional()
+    .describe("Exposes it through the ingress controller."),
   cpuMillis: cpuMillis(parts.dashboards.defaults),
   memoryMiB: memoryMiB(32, parts.dashboards.defaults),
 });

@@ -161,6 +161,10 @@ export const ingressAddress = mapping({
   tls: ingressTls.optional().describe("Certificate of the hostname. Default: none, so plain HTTP."),
 });
 
+export const basicAuth = strings("passwords, by user name")
+  .optional()
+  .describe("User names and passwords for basic authentication.");
+
 const ingress = mapping({
   hostname: textOr(
     anyHostname,
@@ -182,9 +186,7 @@ const ingress = mapping({
   })
     .optional()
     .describe("Certificate of the hostname. Default: none, so plain HTTP."),
-  basicAuth: strings("passwords, by user name")
-    .optional()
-    .describe("User names and passwords for basic authentication."),
+  basicAuth,
   rewritePath: urlPath("/").optional().describe("Replacement for `path` in requests to the service."),
   annotations: annotations
     .optional()

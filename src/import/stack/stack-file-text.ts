@@ -1,4 +1,5 @@
 import { stringify } from "yaml";
+import { isMapping } from "../../plan/util/index.ts";
 import type { Todo } from "../project/todos.ts";
 
 /** Maximum line length for a mapping or list in flow style. */
@@ -8,6 +9,17 @@ const lineLength = 110;
 const unicodeSpaces = /[\x85\xa0\u2028\u2029\ufeff]/g;
 /** Strings that the Pulumi CLI's parser, Go's yaml.v3, only reads in quotes: `:9001`, a URL with a query, and its own forms of numbers. */
 const notPlain = new RegExp(String.raw`^:|\?|^<<$|^[-+.]?\d[\d._]*([eE][-+\d_]+|[BOX]\w+)$|${unicodeSpaces.source}`);
+
+/** A value that is written as a comment, for the user to enable. */
+export class Suggestion {
+  readonly note: string;
+  readonly value: object;
+
+  constructor(note: string, value: object) {
+    this.note = note;
+    this.value = value;
+  }
+}
 
 /**
  * The content of a stack's file.
@@ -55,6 +67,10 @@ function block(value: unknown, depth: number): string[] {
       return [`${indent}- ${first.trimStart()}`, ...rest];
     });
   return Object.entries(value as object).flatMap(([key, item]: [string, unknown]) => {
+    if (item instanceof Suggestion) {
+      const written = block({ [key]: item.value }, depth).map((line) => `${indent}# ${line.slice(indent.length)}`);
+      return [...commentLines(item.note, indent), ...written];
+    }
     const name = `${indent}${flow(key)}:`;
     const [line] = oneLine(item, depth, name.length) ?? [];
     if (line !== undefined) return [`${name} ${line}`];
@@ -76,6 +92,7 @@ function oneLine(value: unknown, depth: number, before = 2 * depth): [string] | 
   if (typeof value === "string" && /\n/.test(value) && /\S/.test(value) && value.search(unicodeSpaces) < 0)
     return undefined;
   if (typeof value !== "object" || value === null) return [flow(value)];
+  if (hasSuggestion(value)) return undefined;
   const text = flow(value);
   const fits = before + text.length < lineLength && !JSON.stringify(value).includes("\\n");
   const isPlain = Object.values(value).every((item) => typeof item !== "object");
@@ -83,6 +100,9 @@ function oneLine(value: unknown, depth: number, before = 2 * depth): [string] | 
     ? [text]
     : undefined;
 }
+
+const hasSuggestion = (value: unknown): boolean =>
+  value instanceof Suggestion || (isMapping(value) && Object.values(value).some(hasSuggestion));
 
 function flow(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(flow).join(", ")}]`;

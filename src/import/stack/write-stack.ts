@@ -19,7 +19,7 @@ import { withFreePorts } from "./free-ports.ts";
 import { copiedHistories, keepEnvOutOfBuilds, keepOutOfBuilds } from "./ignore-files.ts";
 import { missingValues } from "./local-env.ts";
 import { withLikes } from "./like.ts";
-import { stackText } from "./stack-file-text.ts";
+import { stackText, Suggestion } from "./stack-file-text.ts";
 import { stackFile } from "../../config/stack-paths.ts";
 
 /** What a new stack has. */
@@ -78,7 +78,11 @@ export async function writeStack(
     ...envFileWarnings(builds, workspace.root),
   ];
   todos.push(...ofImages.map((text) => ({ service: undefined, text })));
-  const text = stackText([`yaml-language-server: $schema=${schemaPath()}`], sections, todos);
+  const text = stackText(
+    [`yaml-language-server: $schema=${schemaPath()}`],
+    withDashboardsAddress(sections, cluster),
+    todos,
+  );
   const file = stackFile(workspace, { stack });
   if (isForeignStackFile(file)) writeFileSync(file, withForeignKeys(text, file));
   else writeFileSync(file, text, { flag: "wx" });
@@ -86,6 +90,24 @@ export async function writeStack(
     created.length === 0 ? [] : [`created for the builds, to commit with the stack file: ${list(created)}`];
   for (const line of [...notes, ...ofBuilds, ...ignored, ...saved]) say(line);
   return { sections, todos, cluster };
+}
+
+/** Nothing is published unasked, so the address of the dashboards is only a comment. */
+function withDashboardsAddress(
+  sections: Written["sections"],
+  { domains: [domain] = [] }: ClusterChoice,
+): Written["sections"] {
+  const monitoring = mapOf(sections["monitoring"]);
+  const tls = Object.values(mapOf(sections["services"]))
+    .map((keys) => valueAt(keys, ["ingress", "tls"]))
+    .find(Boolean);
+  if (domain === undefined || tls === undefined || valueAt(monitoring, ["dashboards", "enabled"]) !== true)
+    return sections;
+  const ingress = new Suggestion(
+    "To publish them, add a DNS record and these lines; then run npx quorum secret set monitoring.dashboards.ingress.basicAuth.admin",
+    { hostname: `dashboards.${domain.hostname.replace(/^www\./, "")}`, tls, basicAuth: { admin: { secure: "unset" } } },
+  );
+  return { ...sections, monitoring: { ...monitoring, dashboards: { ...mapOf(monitoring["dashboards"]), ingress } } };
 }
 
 function publicPorts(sections: Written["sections"], cluster: ClusterChoice): Todo[] {

@@ -114,10 +114,11 @@ export function storeNamespaces({ namespaces, charts, manifests, prepared }: Con
   return [...roles.map((role) => namespaces[role]), ...entries.flatMap(({ namespace }) => namespace ?? [])];
 }
 
-/** The service and the user of a password of `basicAuth`. */
+/** The service, or the page of dashboards, and the user of a password of `basicAuth`. */
 export function basicAuthOf({ path }: SecretKey): { readonly service: string; readonly user: string } | undefined {
   const [section, service = "", ingress, field, user = ""] = path;
-  return section === "services" && ingress === "ingress" && field === "basicAuth" ? { service, user } : undefined;
+  const hasIngress = section === "services" || section === "monitoring";
+  return hasIngress && ingress === "ingress" && field === "basicAuth" ? { service, user } : undefined;
 }
 
 /** A value as the stack's objects have it, which is all that is stored and compared. They have only the hash of a password of `basicAuth`. */

@@ -56,10 +56,16 @@ export function partsWithIngress(monitoring: Readonly<Record<ReachedPart, Reache
   return reachedParts.filter((name) => monitoring[name].enabled && monitoring[name].ingress !== undefined);
 }
 
+/** Whether the ingress controller asks for a password, so that no proxy is needed. */
+export const hasPassword = (ingress: object): boolean => "basicAuth" in ingress && ingress.basicAuth !== undefined;
+
 /** Components that users access through a sign-in proxy. */
 export function partsBehindSignIn(monitoring: ProxiedInputs): ProxiedPart[] {
   if (monitoring.signIn === undefined) return [];
-  return proxiedParts.filter((name) => monitoring[name].enabled && monitoring[name].ingress !== undefined);
+  return proxiedParts.filter((name) => {
+    const { enabled, ingress } = monitoring[name];
+    return enabled && ingress !== undefined && !hasPassword(ingress);
+  });
 }
 
 /** Settings of a proxy in addition to the provider. */

@@ -1,5 +1,11 @@
 export { skipAwait } from "./ingress-annotations.ts";
-export { type IngressConfig, ingressProblems, tlsPortProblem } from "./ingress-checks.ts";
+export {
+  annotationsNeeded,
+  type IngressConfig,
+  ingressProblems,
+  tlsPortProblem,
+  userProblems,
+} from "./ingress-checks.ts";
 export { ingressHints } from "./ingress-hints.ts";
 export * from "./ingress.ts";
 export {

@@ -185,22 +185,30 @@ function serviceProblems(name: string, item: Entry[1], { services, ingress }: In
     }
     return problems;
   }
-  for (const field of ours || ingress.annotations === "nginx" ? [] : (["basicAuth", "rewritePath"] as const)) {
-    const value = item[field];
-    if (value === undefined) continue;
-    problems.push(
-      problemAt(`${key}.${field}`, {
-        value: typeof value === "string" ? `"${value}"` : "set",
-        rule: "an Ingress needs annotations for it, which not every controller supports",
-        fix: "set quorum:ingress.annotations to nginx if the controller supports those of nginx, or remove it",
-      }),
-    );
-  }
   return [
     ...problems,
+    ...annotationsNeeded(key, item, ingress),
     ...grpcProblems(`quorum:services.${name}.protocol`, services[name]?.protocol, ingress),
     ...tlsPortProblem(key, item.tls, ingress, ingress.controller === "traefik" ? ", or use api: HTTPRoute" : ""),
   ];
+}
+
+/** The keys of an Ingress that an existing controller would ignore. */
+export function annotationsNeeded(
+  key: string,
+  item: Pick<Entry[1], "basicAuth" | "rewritePath">,
+  { controller, annotations }: IngressConfig["ingress"],
+): Problem[] {
+  const fields = controller !== "existing" || annotations === "nginx" ? [] : (["basicAuth", "rewritePath"] as const);
+  return fields.flatMap((field) => {
+    const value = item[field];
+    if (value === undefined) return [];
+    return problemAt(`${key}.${field}`, {
+      value: typeof value === "string" ? `"${value}"` : "set",
+      rule: "an Ingress needs annotations for it, which not every controller supports",
+      fix: "set quorum:ingress.annotations to nginx if the controller supports those of nginx, or remove it",
+    });
+  });
 }
 
 /** A gRPC service whose Ingress the controller would not understand. A mesh gateway has its own routes. */
@@ -240,7 +248,7 @@ export function tlsPortProblem(
 }
 
 /** No message shows a password. */
-function userProblems(key: string, users: Readonly<Record<string, string>> | undefined): Problem[] {
+export function userProblems(key: string, users: Readonly<Record<string, string>> | undefined): Problem[] {
   if (users === undefined) return [];
   const names = Object.entries(users);
   if (names.length === 0)

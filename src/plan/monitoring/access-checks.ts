@@ -1,10 +1,16 @@
 import { claimName, type Explanation, list, type Problem, problemAt } from "../util/index.ts";
-import { type IngressConfig, tlsPortProblem } from "../ingress/index.ts";
+import { annotationsNeeded, type IngressConfig, tlsPortProblem, userProblems } from "../ingress/index.ts";
 import { type ExposedPart, exposedParts, type ReachedPart, reachedParts } from "../catalog/index.ts";
 
 interface Reached {
   readonly enabled: boolean;
-  readonly ingress?: { readonly hostname: string; readonly tls?: object | undefined } | undefined;
+  readonly ingress?:
+    | {
+        readonly hostname: string;
+        readonly tls?: object | undefined;
+        readonly basicAuth?: Readonly<Record<string, string>> | undefined;
+      }
+    | undefined;
 }
 type Reaching = NonNullable<Reached["ingress"]> & { readonly part: ReachedPart };
 
@@ -56,7 +62,9 @@ export function openAccessWarnings(monitoring: Readonly<Record<ExposedPart, Expo
     const { enabled, expose, anonymousViewers } = monitoring[part];
     if (!enabled || expose === undefined || (part === "grafana" && anonymousViewers !== true)) return [];
     const instead =
-      part === "loki" ? "read the logs with npx quorum logs" : `use npx quorum open, or an ingress with ${key}.signIn`;
+      part === "loki"
+        ? "read the logs with npx quorum logs"
+        : `use npx quorum open, or an ingress with ${part === "dashboards" ? "basicAuth or " : ""}${key}.signIn`;
     return problemAt(`${key}.${part}.expose`, {
       value: `port ${expose.port}`,
       rule: `${part} has no login there, so everyone who reaches its load balancer can ${part === "alertmanager" ? "read and silence alerts" : "read all its data"}`,
@@ -66,18 +74,18 @@ export function openAccessWarnings(monitoring: Readonly<Record<ExposedPart, Expo
 }
 
 function ingressProblems(
-  { part, hostname, tls }: Reaching,
+  { part, hostname, tls, basicAuth }: Reaching,
   { signIn }: AccessOptions,
   { local, ingress }: AccessContext,
 ): Problem[] {
   const own = `${key}.${part}.ingress`;
   const problems: Problem[] = [];
-  if (part !== "grafana" && signIn === undefined && !local) {
+  if (part !== "grafana" && signIn === undefined && basicAuth === undefined && !local) {
     problems.push(
       problemAt(own, {
         value: hostname,
         rule: `${part} has no authentication, so every client of the ingress controller could use it`,
-        fix: `set ${key}.signIn, or remove it`,
+        fix: `set ${part === "dashboards" ? `${own}.basicAuth or ` : ""}${key}.signIn, or remove it`,
       }),
     );
   }
@@ -90,7 +98,12 @@ function ingressProblems(
       }),
     );
   }
-  return [...problems, ...tlsPortProblem(own, tls, ingress)];
+  return [
+    ...problems,
+    ...annotationsNeeded(own, { basicAuth }, ingress),
+    ...userProblems(`${own}.basicAuth`, basicAuth),
+    ...tlsPortProblem(own, tls, ingress),
+  ];
 }
 
 /** A component uses all paths of its hostname. */

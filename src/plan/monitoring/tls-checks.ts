@@ -1,5 +1,12 @@
 import { type Problem, problemAt } from "../util/index.ts";
-import { hasServer, proxiedParts, reachedParts, type TlsInputs, tlsSecretNames } from "../catalog/index.ts";
+import {
+  hasPassword,
+  hasServer,
+  proxiedParts,
+  reachedParts,
+  type TlsInputs,
+  tlsSecretNames,
+} from "../catalog/index.ts";
 
 interface Entered {
   readonly enabled: boolean;
@@ -27,8 +34,9 @@ export function tlsProblems(monitoring: TlsOptions): Problem[] {
   for (const part of reachedParts) {
     const { enabled, ingress } = monitoring[part];
     if (!enabled || ingress === undefined) continue;
+    const isProxied = monitoring.signIn !== undefined && !hasPassword(ingress);
     // Zipkin and, behind an ingress, Grafana serve plain HTTP.
-    const direct = proxiedParts.some((name) => name === part) && part !== "zipkin" && monitoring.signIn === undefined;
+    const direct = proxiedParts.some((name) => name === part) && part !== "zipkin" && !isProxied;
     if (direct) {
       problems.push(
         problemAt(`${key}.${part}.ingress`, {
