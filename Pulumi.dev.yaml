@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=./stack.schema.json
 # One local host, created by `npx quorum local`, with minimal resources.
 config:
-  quorum:edition: 5
+  quorum:edition: 6
   quorum:images:
     registry: localhost:5000
     mirror: localhost:5000

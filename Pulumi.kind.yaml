@@ -2,7 +2,7 @@
 # A small stack on an existing cluster, here a kind cluster (`kind create cluster --name quorum`). For another cluster, copy this file, and set
 # the context of your kubeconfig and a registry that the cluster can pull from.
 config:
-  quorum:edition: 5
+  quorum:edition: 6
   quorum:platform: shared
   quorum:images:
     # kind's nodes load the image from Docker, without a registry.

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=./stack.schema.json
 # Services in a mesh, on a separate local host next to stack dev's: npx quorum start --stack mesh
 config:
-  quorum:edition: 5
+  quorum:edition: 6
   quorum:images:
     registry: localhost:5000
     mirror: localhost:5000

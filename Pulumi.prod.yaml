@@ -2,7 +2,7 @@
 # Three Debian or Ubuntu servers with HTTPS, a mesh, alerts and backups. The names and addresses are reserved for documentation.
 # For your own servers, begin with docs/guides/rented-servers.md, and take from here what you need.
 config:
-  quorum:edition: 5
+  quorum:edition: 6
   quorum:images:
     registry: registry.example.com
     # Pods in the apps namespace must pin the tested image by digest, as a tag can move.

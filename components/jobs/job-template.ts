@@ -89,6 +89,8 @@ export interface JobArgs {
   readonly activeDeadlineSeconds?: number;
   /** Whether a pod that is stopped at the deadline is kept, with its log. A pod that is killed, also for its memory, is then not retried. @default false */
   readonly keepsStoppedPods?: boolean | undefined;
+  /** Whether a variable of `env` is moved before those that refer to it as `$(NAME)`. Kubernetes only expands earlier ones. @default false */
+  readonly ordersVariables?: boolean | undefined;
   /** Retries after failed pods; after the last one the run counts as failed. @default 3 */
   readonly backoffLimit?: number;
   /** Seconds after a run finishes until it is deleted. @default never, or by the history of its schedule */
@@ -211,7 +213,7 @@ function podSpec(args: JobArgs, { name, account, script, files, claimed }: JobPa
         ...process.container,
         env: [
           ...Object.entries(envValueFrom).map(([variable, valueFrom]) => ({ name: variable, valueFrom })),
-          ...inOrder({ ...args.env, ...(call && callEnvironment(call)) }, files.env),
+          ...inOrder({ ...args.env, ...(call && callEnvironment(call)) }, files.env, args.ordersVariables),
         ],
       },
     ],

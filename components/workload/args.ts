@@ -188,6 +188,8 @@ export interface WorkloadArgs {
    * @default false
    */
   readonly trial?: boolean;
+  /** Whether a variable of `env` is moved before those that refer to it as `$(NAME)`. Kubernetes only expands earlier ones. @default false */
+  readonly ordersVariables?: boolean | undefined;
   /** Whether its pods have a mesh proxy, which autoscaling must ignore. @default false */
   readonly besideProxy?: boolean;
   /** Whether an HTTPRoute routes to it: the Gateway API expects HTTP/2 as the protocol of gRPC, a mesh expects grpc. @default false */

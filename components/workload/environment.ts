@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { homeOf, portsOf, serviceDefaults } from "../../src/plan/services/index.ts";
+import { homeOf, inOrderOfReferences, portsOf, serviceDefaults } from "../../src/plan/services/index.ts";
 import { allVariables } from "../platform/secret-environment.ts";
 import type { WorkloadArgs } from "./args.ts";
 import { tracing } from "./tracing.ts";
@@ -30,7 +30,7 @@ export function environment({ serviceName, version, secretEnv }: Process, args: 
   const own = [
     ...(defaults.formsCluster && args.kind === "StatefulSet" ? podName(args) : []),
     ...elsewhere.map(([name, valueFrom]) => ({ name, valueFrom })),
-    ...inOrder({ ...plain, ...args.env }, secretEnv),
+    ...inOrder({ ...plain, ...args.env }, secretEnv, args.ordersVariables),
   ];
   const given = own.map(({ name }) => name as string);
   const { place, settings } = tracing(serviceName, { ...args, version }, given);
@@ -38,8 +38,8 @@ export function environment({ serviceName, version, secretEnv }: Process, args: 
 }
 
 /** Plain and secret variables. A variable can only refer to earlier ones, so secrets come first if others refer to them. */
-export function inOrder(plain: Strings, secret: readonly EnvVar[]): EnvVar[] {
-  const all = allVariables(plain, secret);
+export function inOrder(plain: Strings, secret: readonly EnvVar[], ordersPlain = false): EnvVar[] {
+  const all = allVariables(ordersPlain ? inOrderOfReferences(plain) : plain, secret);
   const names = secret.map(({ name }) => `$(${name as string})`);
   const isNamed = Object.values(plain).some(
     (value) => typeof value === "string" && names.some((name) => value.includes(name)),

@@ -1,6 +1,6 @@
 config:
   aws:region: eu-west-1
-  quorum:edition: 5
+  quorum:edition: 6
   quorum:platform: shared
   quorum:controlPlane: { mode: existing }
   quorum:namespaces: { apps: shop }

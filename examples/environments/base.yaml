@@ -1,5 +1,5 @@
 config:
-  quorum:edition: 5
+  quorum:edition: 6
   quorum:platform: shared
   quorum:controlPlane: { mode: existing, context: staging }
   quorum:namespaces: { apps: "shop-${stack}", monitoring: "shop-${stack}-monitoring" }

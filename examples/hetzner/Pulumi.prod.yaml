@@ -1,7 +1,7 @@
 config:
   hetzner:zone: example.com # a DNS zone of your Hetzner project
   hetzner:sshKey: laptop # the name of an SSH key there
-  quorum:edition: 5
+  quorum:edition: 6
   quorum:controlPlane:
     mode: kubeadm
     install: true

@@ -11,6 +11,7 @@ import { knownImage } from "../plan/images/index.ts";
 import type { StoredConfig } from "./encrypted.ts";
 import { withVariablePort } from "./port-variable.ts";
 import { withRetries } from "./job-retries.ts";
+import { unnamedMainPorts } from "./main-port.ts";
 import { withMigrations } from "./migrations.ts";
 import type { EditionDefaults } from "./schema/editions.ts";
 import { sections } from "./schema/sections.ts";
@@ -105,7 +106,10 @@ export function readApplications(
     jobs: mapValues(jobs, (item, name) => withAccount("jobs", name, withOwnRetries(name, completeJob(item)))),
   };
   const asGiven = { services: mapOf(given), jobs: mapOf(givenJobs) };
-  warn(variableWarnings(completed, asGiven, isSecret));
+  warn(variableWarnings(completed, asGiven, isSecret, defaults));
+  const mainPorts = unnamedMainPorts(completed.services, defaults);
+  note(mainPorts.problems);
+  warn(mainPorts.warnings);
   const ordered = withMigrations(completed, asGiven, defaults);
   warn(ordered.warnings);
   const { problems, warnings, ...workloads } = withSharedClaims(ordered, known, defaults);

@@ -37,6 +37,7 @@ export function completeService(given: GivenService, known: KnownImages, isBuilt
   // An empty list means no ports, even for a known image.
   const [ports, fallback] = Array.isArray(givenPorts) ? [{}, undefined] : [givenPorts, defaults.port ?? image?.port];
   const port = given.port ?? portsOf({ ports })[0]?.port ?? fallback;
+  const needsPort = given.port === undefined && new Set(Object.values(ports).map((each) => each.port)).size > 1;
   const { protocol, expose } = given;
   const isPaused = given.replicas === 0;
   const paused = isPaused && { replicas: undefined, autoscale: undefined };
@@ -48,6 +49,8 @@ export function completeService(given: GivenService, known: KnownImages, isBuilt
     mesh: inMesh(given),
     role,
     port,
+    /** `ports` as they are written, if only their order says which is the main one. */
+    ...(needsPort && { portsToChoose: ports }),
     ports: expose?.ports === undefined ? ports : withExposedPorts({ port, ports, protocol, expose }),
     known: image && { protocol: image.protocol, http: image.http, peers: image.peers },
     scrape: scrape?.enabled ?? (defaults.scrape && port !== undefined && servesHttp(given.protocol)),

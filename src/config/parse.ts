@@ -26,6 +26,7 @@ import {
   type Problem,
   refuse,
   withoutKeys,
+  withSortedKeys,
 } from "../plan/util/index.ts";
 import { databaseWarnings } from "../plan/workloads/index.ts";
 import { anyAddressAt } from "../plan/calls/index.ts";
@@ -142,7 +143,8 @@ export function parseValue(value: string): unknown {
  * @throws InputError naming every problem at once, one line each
  */
 export function parseConfig(given: Raw, options: ParseOptions = {}): Config {
-  const own = withEditionDefaults(withOwnKeys(given, sectionsSchema));
+  const { ignoresKeyOrder } = defaultsOf(editionSchema.safeParse(given["edition"]).data);
+  const own = withEditionDefaults(withOwnKeys(ignoresKeyOrder ? withSortedKeys(given) : given, sectionsSchema));
   const { raw } = own;
   const { secretSections = [], complete = false, cluster, found = cluster } = options;
   const stored = { raw: given, secretSections, encrypted: options.encrypted };

@@ -1,8 +1,9 @@
 import { hostsIn } from "../plan/calls/index.ts";
 import type { Mapping } from "../plan/objects/index.ts";
-import { portsOf, serviceDefaults } from "../plan/services/index.ts";
+import { inOrderOfReferences, portsOf, serviceDefaults } from "../plan/services/index.ts";
 import { didYouMean, listOf, mapOf } from "../plan/util/index.ts";
 import type { Job, Service, Workloads } from "./complete.ts";
+import type { EditionDefaults } from "./schema/editions.ts";
 
 /** A variable's value, or a word of a command. */
 interface Text {
@@ -34,6 +35,7 @@ export function variableWarnings(
   workloads: Workloads,
   given: Readonly<Record<keyof Workloads, Mapping>>,
   isSecret: (key: string) => boolean,
+  { ignoresKeyOrder }: EditionDefaults,
 ): string[] {
   const warnings = (["services", "jobs"] as const).flatMap((section) =>
     Object.entries<Service | Job>(workloads[section]).flatMap(([name, item]) => {
@@ -41,7 +43,7 @@ export function variableWarnings(
       return texts
         .filter(({ setting }) => !isSecret(setting))
         .flatMap((text) => [
-          ...referenceWarnings(text, item),
+          ...referenceWarnings(text, item, ignoresKeyOrder),
           ...loopbackWarnings(text, name, item, workloads.services),
         ]);
     }),
@@ -95,12 +97,12 @@ function isExpanded({ text, variable }: Text, { command = [], args = [] }: Servi
   return hasShell || /\s/.test(text) || /^[^=]*(template|format|pattern)[^=]*=/i.test(text);
 }
 
-function referenceWarnings(given: Text, item: Service | Job): string[] {
+function referenceWarnings(given: Text, item: Service | Job, followsReferences: boolean): string[] {
   if (isExpanded(given, item)) return [];
   const { setting, text, variable } = given;
   const known = variablesOf(item);
   const hasSources = item.envFrom.length > 0 || "envFrom" in mapOf(item.container);
-  const order = Object.keys(item.env);
+  const order = Object.keys(followsReferences ? inOrderOfReferences(item.env) : item.env);
   return [...text.matchAll(reference)].flatMap(({ 0: whole, groups: { kubernetes, braced, bare } = {} }) => {
     const name = kubernetes ?? braced ?? bare;
     if (name === undefined) return [];
@@ -122,10 +124,17 @@ function referenceWarnings(given: Text, item: Service | Job): string[] {
           : `did you mean $(${near})?`;
       return `${setting} has ${whole}, but there is no such variable, ${result}; ${fix}`;
     }
-    if (variable === undefined || order.indexOf(name) < order.indexOf(variable)) return [];
-    return name === variable
-      ? `${setting} has ${whole}, but a variable cannot refer to itself or to the image's, ${result}; write the whole value`
-      : `${setting} has ${whole}, but Kubernetes only knows earlier variables, ${result}; write the value, or rename one so that ${name} comes first in the file and in the alphabet`;
+    if (variable === undefined) return [];
+    if (name === variable)
+      return `${setting} has ${whole}, but a variable cannot refer to itself or to the image's, ${result}; write the whole value`;
+    const isEarlier = order.indexOf(name) < order.indexOf(variable);
+    if (followsReferences)
+      return isEarlier
+        ? []
+        : `${setting} has ${whole}, which leads back to ${variable}, ${result}; write the value of one`;
+    if (isEarlier && (name < variable || !order.includes(name))) return [];
+    const cause = isEarlier ? " and Pulumi sorts them, so with Pulumi the process gets that text" : ` ${result}`;
+    return `${setting} has ${whole}, but Kubernetes only knows earlier variables,${cause}; write the value, or set quorum:edition to 6`;
   });
 }
 

@@ -87,6 +87,7 @@ function createJobs(
     ...item,
     searches: searchesOf(job(jobName, item), connections, config.namespaces),
     apartFrom: excludedDumps(item, config),
+    ordersVariables: defaultsOf(config.edition).ignoresKeyOrder,
   }));
   const optionsOf = (jobName: string) => {
     const runs = jobsBeforeJob(jobName, config.jobs).flatMap((earlier) => migrations.get(earlier)?.oneOff ?? []);
@@ -213,7 +214,7 @@ function createService(
     : existing?.otlp && { tracesEndpoint: existing.otlp.endpoint };
   const { path, port = portsOf(service)[0]?.port } = service.scrapeAt ?? {};
   const byAgent = service.scrape && existing?.agent !== undefined && existing.prometheus === undefined;
-  const { keepsServing } = defaultsOf(config.edition);
+  const { keepsServing, ignoresKeyOrder } = defaultsOf(config.edition);
   return new Workload(
     name,
     {
@@ -226,6 +227,7 @@ function createService(
       ...trafficArgs(service, config),
       rollback: service.rollback !== false && keepsServing ? "release" : service.rollback,
       trial: keepsServing && visitorPort(service) !== undefined,
+      ordersVariables: ignoresKeyOrder,
       besideProxy: isMeshed(config.mesh) && isMember(service),
       hostname: service.ingress && requestedHostname(service.ingress),
       throughGateway: service.ingress?.api === "HTTPRoute" && config.ingress.controller !== "istio",

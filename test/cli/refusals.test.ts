@@ -151,3 +151,18 @@ describe.each(["direct", "cli", "plain"])("up with the engine %s", (engine) => {
     },
   );
 });
+
+test("a switch to Pulumi, which sorts keys, is refused if that changes the main port", async () => {
+  await fakeKubectl();
+  const withPorts = (ports: object, port?: number) => ({
+    services: { api: { image: "shop", replicas: 1, ports, port } },
+  });
+  expect((await up("direct", withPorts({ web: 8080, admin: 9000 }))).code).toBe(0);
+  const sorted = { admin: 9000, web: 8080 };
+  const { code, text } = await up("plain", withPorts(sorted));
+  expect([code, text]).toEqual([
+    1,
+    expect.stringMatching(/services.api.port is missing, but .* from 8080 to 9000.*; set it to 8080/),
+  ]);
+  expect(await up("plain", withPorts(sorted, 8080))).toMatchObject({ code: 0 });
+});

@@ -120,7 +120,7 @@ it("writes no stack file if its secrets cannot be saved", async () => {
 it("writes the sample app's stack, and never overwrites one", async () => {
   expect(await newStack([stack, "--from", "app", ...cluster])).toBe(0);
   expect(written()).toEqual({
-    "quorum:edition": 5,
+    "quorum:edition": 6,
     "quorum:controlPlane": { mode: "existing", context: "kind-x" },
     "quorum:platform": "shared",
     "quorum:images": { registry: "localhost:5001", builds: { app: { context: "app" } } },

@@ -196,7 +196,7 @@ general:
   sections: [edition, platform, extends, ephemeral, owner]
   example: |
     config: # Pulumi.preview.yaml
-      quorum:edition: 5
+      quorum:edition: 6
       quorum:platform: shared
       quorum:extends: [base.yaml]
       quorum:ephemeral: true

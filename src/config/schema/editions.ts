@@ -72,6 +72,10 @@ export interface EditionDefaults {
   readonly hasShortOutput: boolean;
   /** Whether a database with backups is dumped before a migration, and no dump starts during one. */
   readonly dumpsBeforeMigrations: boolean;
+  /** Whether the keys of every mapping are sorted, as Pulumi passes them. Several ports then need `port`, and variables follow their references. */
+  readonly ignoresKeyOrder: boolean;
+  /** Whether Pulumi's own `up` reverts what was changed in the cluster. Otherwise it only names that. */
+  readonly revertsUnderPulumi: boolean;
 }
 
 const first: EditionDefaults = {
@@ -110,6 +114,8 @@ const first: EditionDefaults = {
   fitsHosts: false,
   hasShortOutput: false,
   dumpsBeforeMigrations: false,
+  ignoresKeyOrder: false,
+  revertsUnderPulumi: false,
 };
 const second: EditionDefaults = {
   ...first,
@@ -155,6 +161,7 @@ const fourth: EditionDefaults = {
   hasShortOutput: true,
 };
 const fifth: EditionDefaults = { ...fourth, dumpsBeforeMigrations: true };
+const sixth: EditionDefaults = { ...fifth, ignoresKeyOrder: true, revertsUnderPulumi: true };
 
 /** An edition never changes once it is released: a new default needs a new edition. docs/upgrading.md lists them. */
 const editions = {
@@ -163,6 +170,7 @@ const editions = {
   3: third,
   4: fourth,
   5: fifth,
+  6: sixth,
 } as const satisfies Readonly<Record<number, EditionDefaults>>;
 
 const numbers = Object.keys(editions).map(Number);

@@ -148,7 +148,7 @@ export const listeningKeys = {
   port: portNumber
     .optional()
     .describe(
-      "Main port of the container, for expose, probes and metrics. Default: the first of ports, or that of a known image; with role 8080; otherwise the service has no port.",
+      "Main port of the container, for expose, probes and metrics. Required with several ports, from edition 6 on. Default: the one of ports, or that of a known image; with role 8080; otherwise the service has no port.",
     ),
   ports: ports
     .optional()

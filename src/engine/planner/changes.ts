@@ -7,6 +7,7 @@ import { deletedOf, planRemovals, type Removal } from "../inventory/removals.ts"
 import { mapValues, valueAt } from "../../plan/util/index.ts";
 import { type DataRules, isServing } from "../../plan/workloads/index.ts";
 import { chooseTargets } from "./choose-targets.ts";
+import { withLiveClaimOrder } from "./claim-order.ts";
 import { diffObjects, type FieldChange } from "../runtime/object-diff.ts";
 import { keepLive, parsePath, showPath } from "../runtime/field-path.ts";
 import {
@@ -212,7 +213,7 @@ export function candidateOf(desired: DesiredObject, live: KubeObject | undefined
     return { desired, live, object: desired.object, dryRun: fillUnknowns(desired.object, live) as KubeObject };
   const kept = desired.ignoreChanges.reduce(
     (object: unknown, path) => keepLive(object, withoutGeneratedLabels(live), parsePath(path)),
-    desired.object,
+    withLiveClaimOrder(desired.object, live),
   ) as KubeObject;
   const object = leavesReplicas(desired) ? withoutReplicas(kept) : kept;
   // If quorum still owns `replicas`, it hands the field over before omitting it, which a dry run cannot show.

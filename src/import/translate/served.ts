@@ -37,7 +37,7 @@ export function servedOf(service: Service, app: App): Record<string, unknown> {
   const { probes, port } = checkOf(service, known?.port !== undefined, app);
   if (found?.isUncertain === true && probes === undefined)
     app.report(name, "only its image names its port, so it has no probes; if it listens there: remove probes: false");
-  // `port` refers to the first entry of `ports` with its number, regardless of its protocol.
+  // If `ports` has the number of `port`, it must also have the main port itself.
   const named = found !== undefined && others.some(({ number }) => number === main) ? [found, ...others] : others;
   // Other services connect to the container's port, and a Service has each number once.
   const isNeededInside = app.called.has(name) || others.some(({ number }) => number === published);

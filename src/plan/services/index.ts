@@ -56,3 +56,4 @@ export {
   type WorkloadPlan,
   workloadWarnings,
 } from "./workload.ts";
+export { inOrderOfReferences } from "./variable-order.ts";

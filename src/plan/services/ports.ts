@@ -46,7 +46,9 @@ export function portsOf({ port, ports = {}, protocol }: PortedService): NamedPor
     protocol: item.protocol ?? ("TCP" as const),
     ...(item.appProtocol !== undefined && { appProtocol: item.appProtocol }),
   }));
-  const main = port === undefined ? named[0] : named.find((item) => item.port === port);
+  // A number can have an entry for each transport.
+  const entries = named.filter((item) => item.port === (port ?? named[0]?.port));
+  const main = entries.find((item) => protocol === "udp" && item.protocol === "UDP") ?? entries[0];
   if (main !== undefined) return [main, ...named.filter((item) => item !== main)];
   return port === undefined
     ? []

@@ -33,5 +33,6 @@ export {
   valueAt,
   withoutEmptyFields,
   withoutKeys,
+  withSortedKeys,
 } from "./values.ts";
 export { byKey, claimName, sum } from "./collections.ts";

@@ -32,6 +32,14 @@ export function mapStrings(value: unknown, map: (text: string) => unknown): unkn
   return isMapping(value) ? mapValues(value, (item) => mapStrings(item, map)) : value;
 }
 
+/** A copy in which the keys of every mapping, at any depth, are sorted. */
+export function withSortedKeys<Value>(value: Value): Value {
+  if (Array.isArray(value)) return value.map(withSortedKeys) as Value;
+  if (!isMapping(value)) return value;
+  const keys = Object.keys(value).sort();
+  return Object.fromEntries(keys.map((key) => [key, withSortedKeys(value[key])])) as Value;
+}
+
 /** A copy without the given keys. */
 export function withoutKeys<Value>(record: Readonly<Record<string, Value>>, ...keys: string[]): Record<string, Value> {
   return Object.fromEntries(Object.entries(record).filter(([key]) => !keys.includes(key)));

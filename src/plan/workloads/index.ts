@@ -35,3 +35,4 @@ export { namespacesWithVolumes, volumeHolders } from "./volumes.ts";
 export { type StackWorkload, stackWorkloads, type WorkloadSources } from "./workloads.ts";
 export { databaseProblems, databaseWarnings } from "./database-checks.ts";
 export { scheduleWarnings } from "./schedule-warnings.ts";
+export { withClaimOrder } from "./claim-order.ts";

@@ -1,5 +1,5 @@
 import { addAbortListener } from "node:events";
-import { isMapping, parseJson, present, valueAt } from "../../plan/util/index.ts";
+import { parseJson, present, valueAt, withSortedKeys } from "../../plan/util/index.ts";
 import { interrupted, pause } from "../process.ts";
 import { ApiError, hasReason } from "./api-error.ts";
 import type { HttpRequest } from "./connection.ts";
@@ -335,12 +335,5 @@ const writeQuery = ({ dryRun, manager, validation }: WriteOptions): Query => ({
 function shown(object: object, { managedFields }: ReadOptions): unknown {
   const { metadata } = object as { metadata?: Record<string, unknown> };
   if (managedFields !== true) delete metadata?.["managedFields"];
-  return sorted(object);
-}
-
-function sorted(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(sorted);
-  if (!isMapping(value)) return value;
-  const keys = Object.keys(value).sort();
-  return Object.fromEntries(keys.map((key) => [key, sorted(value[key])]));
+  return withSortedKeys(object);
 }

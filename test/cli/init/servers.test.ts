@@ -71,7 +71,7 @@ test("a Compose app and one server become a stack file", async () => {
   expect(readFileSync(file, "utf8")).toMatchInlineSnapshot(`
     "# yaml-language-server: $schema=./node_modules/quorum/stack.schema.json
     config:
-      quorum:edition: 5
+      quorum:edition: 6
       quorum:controlPlane:
         mode: kubeadm
         install: true
@@ -129,7 +129,14 @@ test("a Compose app and one server become a stack file", async () => {
         victoriaLogs: { enabled: true, storageGiB: 5 }
         zipkin: { enabled: false }
         grafana: { enabled: false }
-        dashboards: { enabled: true }
+        dashboards:
+          enabled: true
+          # To publish them, add a DNS record and these lines;
+          #   then run npx quorum secret set monitoring.dashboards.ingress.basicAuth.admin
+          # ingress:
+          #   hostname: dashboards.shop.example.com
+          #   tls: { issuer: letsencrypt }
+          #   basicAuth: { admin: { secure: unset } }
       quorum:policy:
         exceptions:
           - { rule: pinned-images, object: Deployment apps/db, reason: the app was imported like this }
@@ -147,6 +154,9 @@ test("a Compose app and one server become a stack file", async () => {
     offline,
   );
   expect(policy.code, policy.text).toBe(0);
+  const published = readFileSync(file, "utf8").replaceAll(/# (?=ingress:| {2}(hostname|tls|basicAuth):)/g, "");
+  const shown = await runInClone("config --stack prod", { ...app, "Pulumi.prod.yaml": published }, offline);
+  expect([shown.code, shown.text]).toEqual([0, expect.stringContaining("dashboards.shop.example.com")]);
 });
 
 test("memory limits fit the server, unless Compose sets them or the service needs more", async () => {

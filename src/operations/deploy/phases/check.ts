@@ -4,7 +4,7 @@ import { PrintedLines } from "../../../system/output.ts";
 import { ignoreOutage, refuseOtherEngine, usesPulumi } from "../../stack/open-engine.ts";
 import { dataLossPrompt } from "../../stack/data-loss-prompt.ts";
 import { checkCapacity } from "../check-capacity.ts";
-import { checkPolicy, confirmDataLoss } from "../check-plan.ts";
+import { checkPolicy, confirmDataLoss, refuseOtherMainPort } from "../check-plan.ts";
 import { type CheckedRun, type Deployment, isNewApp, type PlannedRun, type Step } from "../deployment.ts";
 import { inSequence } from "../run-steps.ts";
 
@@ -37,6 +37,7 @@ const checksOfObjects = (mayBeDown: boolean): Step<CheckedRun>[] => [
   checkPolicy,
   (run) => (mayBeDown ? refuseOtherEngine(run).catch(ignoreOutage) : refuseOtherEngine(run)),
   (run, { isPreview = false }) => refuseFailure(run, mayBeDown, isPreview),
+  refuseOtherMainPort,
   confirmDataLoss,
 ];
 
