@@ -3,6 +3,7 @@ import { assignUsers } from "../../components/platform/assigned-users.ts";
 import { labelObjects } from "../../components/platform/managed-labels.ts";
 import { pullWithSecret } from "../../components/platform/pull-secrets.ts";
 import { useBuiltImages } from "./built-images.ts";
+import { canonicalQuantities } from "./canonical-quantities.ts";
 import { markRecorded } from "./cluster/cluster-record.ts";
 import { annotateDetected } from "./cluster/detected-annotation.ts";
 import type { StackContext } from "./context.ts";
@@ -49,6 +50,7 @@ export function objectTransformations(
     detected !== undefined && annotateDetected(detected),
     ...meshMembership(context),
     useBuiltImages(context),
+    isPulumiEngine() && canonicalQuantities,
     // After those that read plain strings.
     markSecrets(secrets, (type) => type.startsWith("kubernetes:")),
     // Last, as an escaped secret is not recognized.

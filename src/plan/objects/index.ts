@@ -9,7 +9,7 @@ export { containerRequests, type ContainerRequests } from "./container-requests.
 export { podProblems } from "./pod-problems.ts";
 export { type MergedPod, mergePod, type PodChanges } from "./pod.ts";
 export { instancesOf, isPostgresCluster, postgresClusterLabel, postgresGroup } from "./postgres-cluster.ts";
-export { parseQuantity } from "./quantity.ts";
+export { canonicalQuantity, parseQuantity } from "./quantity.ts";
 export { replacementOf } from "./removed-apis.ts";
 export { type Selector, selects } from "./selector.ts";
 export { type KubernetesSources, sourceProblems } from "./source-problems.ts";

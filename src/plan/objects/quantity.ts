@@ -24,3 +24,15 @@ export function parseQuantity(value: unknown): number | undefined {
   const [, number, unit = ""] = shape.exec(String(value)) ?? [];
   return number === undefined ? undefined : Number(number) * (units[unit] ?? 1);
 }
+
+/** A quantity as Kubernetes stores it, with the largest unit that leaves a whole number: `2Gi` for `2048Mi`, and `500m` for `0.5`. */
+export function canonicalQuantity(value: unknown): unknown {
+  const amount = parseQuantity(value);
+  if (amount === undefined || amount <= 0 || /\d[eE][+-]?\d/.test(String(value))) return value;
+  const isBinary = String(value).endsWith("i") && Number.isInteger(amount) && amount >= 1024;
+  const [base, names] = isBinary ? [1024, ["", "Ki", "Mi", "Gi", "Ti"]] : [1000, ["m", "", "k", "M", "G", "T"]];
+  let [whole, index] = [isBinary ? amount : Number((amount * 1000).toPrecision(15)), 0];
+  if (!Number.isSafeInteger(whole)) return value;
+  for (; whole % base === 0; index++) whole /= base;
+  return index < names.length ? `${whole}${names[index] ?? ""}` : value;
+}
