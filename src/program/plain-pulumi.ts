@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import type { LocalNodes } from "../../components/image/app-image.ts";
-import { isMapping, mapOf, mapValues, refuse } from "../plan/util/index.ts";
+import { isMapping, mapOf, mapValues, refuse, valueAt } from "../plan/util/index.ts";
 import { overwriteConfig } from "./load-config.ts";
 import { encryptedPaths, withEncrypted } from "../config/encrypted.ts";
 import { fromHome } from "../config/home-path.ts";
@@ -18,8 +18,10 @@ import { isPulumiEngine } from "./supervisor.ts";
 import { renamedProblem, sectionPrefix } from "../config/stack-keys.ts";
 import { thisMachine, unsupportedReasons } from "../system/machine-facts.ts";
 import { registryRuns } from "../local/cluster-project.ts";
+import { registryPort } from "../local/local-registry.ts";
+import { readUnavailable } from "../local/unavailable-images.ts";
 import * as tools from "../local/tool-clusters.ts";
-import { packageRoot, projectRoot } from "../system/paths.ts";
+import { packageRoot, projectRoot, workspace } from "../system/paths.ts";
 import { runProcess } from "../system/process.ts";
 
 type Sections = Readonly<Record<string, unknown>>;
@@ -65,14 +67,24 @@ export async function selectLocalCluster(stack: string): Promise<LocalNodes | un
   if (isPrepared(values)) return undefined;
   const typed = mapValues(values, (value) => parseValue(value));
   const found = await findCluster(stack, typed);
-  if (found === undefined) return undefined;
-  const { sections, cluster } = found;
+  const { sections = typed, cluster } = found ?? {};
   const loads = cluster !== undefined && (await needsLoading(cluster, sections));
-  const here = loads ? applyOverrides(sections, { loadsInto: cluster }) : sections;
+  const here = applyOverrides(sections, {
+    ...(loads && { loadsInto: cluster }),
+    unavailableImages: lackedImages(stack, sections),
+  });
   const changed = Object.entries(here).filter(([key, value]) => value !== typed[key]);
   // Only changed keys: values of other programs must stay exactly the same.
   overwriteConfig({ ...values, ...Object.fromEntries(changed.map(([key, value]) => [key, flatten(value)])) });
   return loads ? { load: cluster.load, ids: await tools.nodeIds(cluster) } : undefined;
+}
+
+/** The images that quorum's commands have found the local registry to lack, so that Pulumi omits the same components. */
+function lackedImages(stack: string, sections: Sections): string[] {
+  const isLocal =
+    valueAt(sections, ["quorum:controlPlane", "local"]) === true ||
+    (valueAt(sections, ["quorum:images", "mirror"]) === `localhost:${registryPort}` && registryRuns());
+  return isLocal ? readUnavailable(workspace, stack) : [];
 }
 
 /**

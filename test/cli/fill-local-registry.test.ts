@@ -2,7 +2,7 @@ import { afterAll, expect, it, vi } from "vitest";
 import type { Run } from "../../src/operations/stack/run.ts";
 import { fillLocalRegistry } from "../../src/operations/deploy/open-stack.ts";
 import { parseConfig } from "../../src/config/parse.ts";
-import { writeUnavailable } from "../../src/engine/stack-file/unavailable.ts";
+import { writeUnavailable } from "../../src/local/unavailable-images.ts";
 import { ensureImages } from "../../src/local/local-images.ts";
 import { NotCompiledError } from "../../src/local/toolchain/index.ts";
 import { stackSections } from "../support/stack-sections.ts";
@@ -11,7 +11,7 @@ import { stackSections } from "../support/stack-sections.ts";
 vi.hoisted(() => vi.resetModules());
 afterAll(() => void vi.resetModules());
 vi.mock("../../src/local/local-images.ts");
-vi.mock("../../src/engine/stack-file/unavailable.ts");
+vi.mock("../../src/local/unavailable-images.ts");
 vi.mock(import("../../src/local/cluster-project.ts"), async (original) => ({
   ...(await original()),
   registryRuns: () => true,

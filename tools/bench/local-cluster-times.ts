@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { stringify } from "yaml";
 import { toManifest } from "../../src/engine/runtime/manifest.ts";
 import { workspace } from "../../src/engine/stack-file/load-stack.ts";
-import { readUnavailable } from "../../src/engine/stack-file/unavailable.ts";
+import { readUnavailable } from "../../src/local/unavailable-images.ts";
 import { hostState, existingHosts } from "../../src/local/hosts.ts";
 import { toolPath } from "../../src/local/tools.ts";
 import { type BenchOptions, type MeasuredCommand, measureInTurn, quorum, runCommand } from "./measure.ts";

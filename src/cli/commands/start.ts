@@ -6,7 +6,7 @@ import { kubeconfigFile } from "../../engine/kubernetes/cluster-access.ts";
 import { statusOf } from "../../engine/kubernetes/live-fields.ts";
 import type { Outputs } from "../../engine/engine.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
-import { writeUnavailable } from "../../engine/stack-file/unavailable.ts";
+import { writeUnavailable } from "../../local/unavailable-images.ts";
 import { releaseLine } from "../../local/local-kubernetes.ts";
 import { allowCompiling, announceParts, hasParts, hostParts } from "../../local/toolchain/index.ts";
 import { recordFirstResponse, recordPhases } from "../../system/phases.ts";

@@ -16,7 +16,7 @@ import {
   type StackSource,
   withEnvironments,
 } from "./read-stack.ts";
-import { readUnavailable } from "./unavailable.ts";
+import { readUnavailable } from "../../local/unavailable-images.ts";
 import { openEnvironments } from "./stack-environments.ts";
 
 export { workspace };

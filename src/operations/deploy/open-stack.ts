@@ -1,7 +1,7 @@
 import { describeEngine } from "../../engine/choose-engine.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { ensureStackOwner } from "../../engine/stack-file/owner.ts";
-import { writeUnavailable } from "../../engine/stack-file/unavailable.ts";
+import { writeUnavailable } from "../../local/unavailable-images.ts";
 import { registryRuns } from "../../local/cluster-project.ts";
 import { usesLocalRegistry } from "../../local/local-registry.ts";
 import { NotCompiledError } from "../../local/toolchain/index.ts";

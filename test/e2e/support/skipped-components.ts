@@ -1,6 +1,6 @@
 import { type Config, parseConfig } from "../../../src/config/parse.ts";
 import { workspace } from "../../../src/engine/stack-file/load-stack.ts";
-import { readUnavailable } from "../../../src/engine/stack-file/unavailable.ts";
+import { readUnavailable } from "../../../src/local/unavailable-images.ts";
 import { stackSections } from "../../support/stack-sections.ts";
 
 /** Stack dev as deployed on this machine: without components whose image is not available. */

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { readJsonFile, type Workspace, writePrivate } from "../../system/files.ts";
+import { readJsonFile, type Workspace, writePrivate } from "../system/files.ts";
 
 /**
  * Third-party images that this machine could not get for a stack on local hosts. `start` finds out, and every later command
