@@ -8,6 +8,7 @@ import { stopIfAsked } from "./arguments/stop-at-config.ts";
 import { analyzeCanaries } from "./canary.ts";
 import { createClusterRegistry } from "./cluster-registry.ts";
 import { loadWithRecord } from "./cluster/cluster-record.ts";
+import { previewOffline } from "./cluster/preview-offline.ts";
 import { withDetectedCluster } from "./cluster/detect-cluster.ts";
 import { checkBuildContexts, openStack, prepareBuildContexts, type StackContext } from "./context.ts";
 import type { DeployOptions, StackOutputs } from "./deploy-types.ts";
@@ -34,7 +35,7 @@ import { createTraffic } from "./traffic.ts";
 import { objectTransformations } from "./transformations.ts";
 import { logWarnings } from "./warnings.ts";
 import { markUserComponents } from "./user-components.ts";
-import { annotateForRun } from "./run-annotations.ts";
+import { annotateForRun, givenFindings, keepClaimOrders } from "./run-findings.ts";
 import { reportProgram } from "./arguments/report.ts";
 import { awaitDependencies, declareRecord, mergeConfig } from "./arguments/program-config.ts";
 import { createProvider } from "./cluster/cluster-provider.ts";
@@ -77,7 +78,7 @@ async function declareStack(options: DeployOptions, supervisor: Supervisor | und
     return unplanned;
   }
   const dependsOn = await awaitDependencies(options);
-  await logInTenant(stack);
+  await logInTenant(stack).catch(previewOffline);
   const localNodes = await selectLocalCluster(stack);
   const config = await withManifestSources(await loadWithRecord(stack));
   logWarnings(config);
@@ -91,10 +92,15 @@ async function declareStack(options: DeployOptions, supervisor: Supervisor | und
   // Host steps and images are declared next, before the transformations of objects are known.
   pulumi.runtime.registerStackTransformation(markSecrets(secrets, (type) => !type.startsWith("kubernetes:")));
   const cluster = new ControlPlane("control-plane", config.controlPlane, { dependsOn });
-  const annotations = await supervisor?.check(cluster.access, options, record);
+  const findings = (await supervisor?.check(cluster.access, options, record)) ?? givenFindings();
   // Values that the checks refuse must not become those of a rollback.
   const recorded = record !== undefined && isPulumiEngine() ? [await declareRecord(record)] : [];
-  const provider = createProvider(cluster, [...dependsOn, ...recorded], record?.secrets[kubeconfigKey]);
+  const provider = createProvider(
+    cluster,
+    [...dependsOn, ...recorded],
+    record?.secrets[kubeconfigKey],
+    findings.adopts,
+  );
   const context = await withDetectedCluster(openStack(config, stack, cluster, provider, localNodes));
   await Promise.all(preflightChecks.map((check) => check(context)));
 
@@ -102,7 +108,9 @@ async function declareStack(options: DeployOptions, supervisor: Supervisor | und
   const patches = new ObjectPatches(config.patches);
   for (const transformation of objectTransformations(context, { services, patches, secrets }))
     pulumi.runtime.registerStackTransformation(transformation);
-  if (isPulumiEngine()) pulumi.runtime.registerStackTransformation(annotateForRun(annotations));
+  if (isPulumiEngine())
+    for (const transformation of [annotateForRun(findings), keepClaimOrders(findings)])
+      pulumi.runtime.registerStackTransformation(transformation);
   if (supervisor !== undefined) pulumi.runtime.registerStackTransformation(supervisor.transform);
   const platform = await createObjects({ ...context, config: withProgramValues(context.config, options) });
   pulumi.runtime.registerStackTransformation(markUserComponents);

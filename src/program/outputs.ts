@@ -66,7 +66,10 @@ function balancedUrl(
     const read = async () => withCluster(cluster, (kubectl) => readPath<BalancedService>(kubectl, path));
     const preview = pulumi.runtime.isDryRun();
     // With the direct engine, a Service has an ID before it exists.
-    if (preview && (await read().catch(() => undefined)) === undefined) return unknown;
+    const service = await read().catch(() => null);
+    if (preview && !service) return unknown;
+    // The supervisor names a Service that was deleted by hand.
+    if (service === undefined && runnerOf(pulumi.runtime.allConfig()) === undefined) return undefined;
     const address = await balancerAddress(read, preview ? 0 : undefined).catch(() => undefined);
     if (address !== undefined) return urlAt(address);
     // quorum's own commands report this themselves when they finish.

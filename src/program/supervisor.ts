@@ -12,8 +12,9 @@ import type { StackContext } from "./context.ts";
 import type { DeployOptions } from "./deploy-types.ts";
 import { knownCluster, knownValue } from "./known-value.ts";
 import { secretKeys } from "./load-config.ts";
-import type { RunAnnotations } from "./run-annotations.ts";
+import type { RunFindings } from "./run-findings.ts";
 import { type Rebuilds, setRebuilds } from "../config/rebuilds.ts";
+import { type DeclaredObject, skippedMigrations } from "./skipped-migrations.ts";
 import { outlineOf } from "./arguments/outline.ts";
 import { argumentsVariable, type ProgramOutline } from "../config/program-report.ts";
 import type { ProgramRecord } from "../config/program-record.ts";
@@ -31,6 +32,7 @@ export interface SupervisorRequest extends ProgramOutline {
   readonly mode: "preview" | "checks" | "up";
   /** With decrypted secrets, so that the supervisor needs no passphrase. */
   readonly config: {
+    readonly organization: string;
     readonly project: string;
     readonly stack: string;
     readonly values: Readonly<Record<string, string>>;
@@ -48,8 +50,12 @@ export interface SupervisorRequest extends ProgramOutline {
 export interface ProgramMessage {
   /** The references of the stack's builds. */
   readonly images?: readonly string[];
+  /** The name of a Job that Pulumi now gets, and waits for. */
+  readonly job?: string;
   /** `KIND/NAME` of all objects, once Pulumi has written them. It deletes the others when the program has ended. */
   readonly declared?: readonly string[];
+  /** With `declared`: the names of the migrations that Pulumi has left out, as with `--target`. */
+  readonly skipped?: readonly string[];
   /** The run has failed, and the program waits for the rollback. */
   readonly failed?: true;
 }
@@ -58,7 +64,7 @@ export interface ProgramMessage {
 export interface SupervisorMessage {
   readonly log?: string;
   /** The checks have passed. */
-  readonly passed?: RunAnnotations;
+  readonly passed?: RunFindings;
   /** Sent with `passed`, before the program declares its images. */
   readonly rebuilds?: Rebuilds | undefined;
   /** A rollout has failed, although the provider still waits for it. */
@@ -72,13 +78,9 @@ export interface SupervisorMessage {
  */
 export class Supervisor {
   readonly #child: ChildProcessWithoutNullStreams;
-  #onPassed: (annotations: RunAnnotations) => void = () => undefined;
+  #onPassed: (findings: RunFindings) => void = () => undefined;
   readonly #ended: Promise<void>;
-  readonly #objects: {
-    readonly kind: string;
-    readonly metadata: pulumi.Input<Metadata>;
-    readonly resource: pulumi.Resource;
-  }[] = [];
+  readonly #objects: DeclaredObject[] = [];
   readonly #mode: SupervisorRequest["mode"];
   #hasPassed = false;
   /** Whether Pulumi's engine has ended the run, and shows only what the program prints. */
@@ -152,9 +154,10 @@ export class Supervisor {
   #ask(
     options: DeployOptions,
     request: Pick<SupervisorRequest, "kubeconfig" | "record" | "precedesHosts">,
-  ): Promise<RunAnnotations> {
+  ): Promise<RunFindings> {
     const values = pulumi.runtime.allConfig();
-    const config = { project: pulumi.getProject(), stack: pulumi.getStack(), values, secretKeys: secretKeys() };
+    const names = { organization: pulumi.getOrganization(), project: pulumi.getProject(), stack: pulumi.getStack() };
+    const config = { ...names, values, secretKeys: secretKeys() };
     this.#send({ mode: this.#mode, config, ...request, ...outlineOf(options) });
     return new Promise((resolve, reject) => {
       this.#onPassed = resolve;
@@ -163,13 +166,13 @@ export class Supervisor {
   }
 
   /** @throws RunError with what `npx quorum up` would refuse */
-  async check(access: ClusterAccess, options: DeployOptions, record?: ProgramRecord): Promise<RunAnnotations> {
+  async check(access: ClusterAccess, options: DeployOptions, record?: ProgramRecord): Promise<RunFindings> {
     const kubeconfig = access.context === undefined ? (await knownCluster(access))?.kubeconfig : undefined;
-    const annotations = await this.#ask(options, { kubeconfig, record });
+    const findings = await this.#ask(options, { kubeconfig, record });
     // If the program ends before its objects are written, the end of its input tells the supervisor.
     this.#keepAlive(false);
     this.#hasPassed = true;
-    return annotations;
+    return findings;
   }
 
   /** Notes each object. */
@@ -182,10 +185,11 @@ export class Supervisor {
 
   /** Ends the deployment once Pulumi has written the objects that are declared by now. The program fails if that end does. */
   finish(context: StackContext): void {
+    const skipped = skippedMigrations(this.#objects, context.config.jobs);
     if (this.#mode !== "up") return;
     const done = pulumi.runtime.rpcKeepAlive();
     // Pulumi reports a failed resource itself, and an unhandled rejection as the program's error.
-    void this.#reportWritten(context)
+    void this.#reportWritten(context, skipped)
       .then(
         () => this.#ended,
         () => this.abort(),
@@ -193,14 +197,16 @@ export class Supervisor {
       .finally(() => setImmediate(done));
   }
 
-  async #reportWritten({ config, images }: StackContext): Promise<void> {
+  async #reportWritten({ config, images }: StackContext, skipped: Promise<string[]>): Promise<void> {
+    for (const { kind, metadata } of this.#objects)
+      if (kind === "Job") pulumi.output(metadata).apply(({ name }) => this.#send({ job: name }));
     const references = Object.keys(config.images.builds).map(images.of);
     this.#send({ images: (await knownValue(pulumi.all(references))) ?? [] });
     const written = this.#objects.map(async ({ kind, metadata, resource }) => {
       if (pulumi.CustomResource.isInstance(resource)) await knownValue(resource.id);
       return `${kind}/${(await knownValue(pulumi.output(metadata)))?.name ?? ""}`;
     });
-    this.#send({ declared: await Promise.all(written) });
+    this.#send({ declared: await Promise.all(written), skipped: await skipped });
     this.#keepAlive(true);
   }
 

@@ -1,6 +1,8 @@
 import { createInterface } from "node:readline";
 import { kubeconfigPath, stackAccess } from "../../engine/kubernetes/cluster-access.ts";
 import { runningDeployer, type RunningProgram } from "../../engine/pulumi-cli/running-program.ts";
+import { readStackState, UnreadState } from "../../program/project/stack-state.ts";
+import { isOffline } from "../../config/offline.ts";
 import type { Session } from "../../engine/session/session.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { RunningStack } from "../../engine/stack-file/running-stack.ts";
@@ -18,11 +20,10 @@ import { offNodesOf } from "../../operations/deploy/unchanged-hosts.ts";
 import { interrupt } from "../../system/process.ts";
 import { currentRebuilds } from "../../config/rebuilds.ts";
 import { deployOutline } from "../../program/deploy-outline.ts";
-import { annotationsFor } from "../../engine/pulumi-cli/annotate-run.ts";
 import { evaluateObjects } from "../../engine/session/evaluate-objects.ts";
 import { refuseOversized } from "../../operations/deploy/check-capacity.ts";
 import { checkPolicyUnderPulumi } from "../../operations/deploy/check-plan.ts";
-import { verifySignatures } from "../../operations/deploy/check-stack.ts";
+import { previewSignatures, verifySignatures } from "../../operations/deploy/check-stack.ts";
 import { underPulumi } from "../../operations/deploy/deployments.ts";
 
 const send = (message: SupervisorMessage): void => void process.stdout.write(`${JSON.stringify(message)}\n`);
@@ -43,9 +44,13 @@ export async function superviseCommand(argv: string[]): Promise<number> {
       const stack = new RunningStack(request.config, request.record);
       const program = () => deployOutline(request);
       const run: Run = { options: { ...options, stack: stack.name }, stack, program, log: (log) => send({ log }) };
-      if (request.precedesHosts !== true) return await superviseRun(run, request, channel).then(() => 0);
-      await checkBeforeHosts(run, request);
-      send({ passed: annotationsFor([], false) });
+      const { precedesHosts = false } = request;
+      if (!precedesHosts && !isOffline(request.config.values))
+        return await superviseRun(run, request, channel).then(() => 0);
+      // All checks are repeated after the host steps, so before them only a refusal is printed.
+      await checkWithoutCluster(precedesHosts ? { ...run, log: nothing } : run, request);
+      send({ passed: {} });
+      if (!precedesHosts) return 0;
     }
   } catch (error) {
     const failure = describeFailure(addLineNumbers(error), process.env["QUORUM_DEBUG"] === "1");
@@ -86,13 +91,21 @@ function openChannel(): Channel {
   };
 }
 
-/** The checks that need no cluster. They print nothing but a refusal, as all checks are repeated after the host steps. */
-async function checkBeforeHosts(given: Run, { config }: SupervisorRequest): Promise<void> {
-  const run = { ...given, log: nothing };
+async function checkWithoutCluster(run: Run, { config, mode }: SupervisorRequest): Promise<void> {
   const { objects } = await evaluateObjects({ ...(await openSession(run)), config }, undefined);
   checkPolicyUnderPulumi({ ...run, plan: { objects } });
   await refuseOversized(run, objects);
-  await verifySignatures(run);
+  await (mode === "up" ? verifySignatures : previewSignatures)(run);
+}
+
+/** Undefined without a CLI that finds it, as for some programs of the Automation API. */
+function readState({ organization, project, stack }: SupervisorRequest["config"]): string | undefined {
+  try {
+    return readStackState(workspace, `${organization}/${project}/${stack}`).text;
+  } catch (error) {
+    if (!(error instanceof UnreadState)) throw error;
+    return undefined;
+  }
 }
 
 async function superviseRun(run: Run, request: SupervisorRequest, { proceed, messages }: Channel): Promise<void> {
@@ -105,6 +118,7 @@ async function superviseRun(run: Run, request: SupervisorRequest, { proceed, mes
     isUp: mode === "up",
     mayBeDown: mode === "preview",
     isPartial,
+    state: readState(request.config),
     proceed,
     stop: () => send({ stop: true }),
     messages: messages as AsyncIterable<ProgramMessage>,

@@ -1,9 +1,10 @@
 import { present } from "../../plan/util/index.ts";
-import { reappliedAnnotation, type RunAnnotations } from "../../program/run-annotations.ts";
+import { reappliedAnnotation, type RunFindings } from "../../program/run-findings.ts";
 import { managersOf } from "../kubernetes/managed-fields.ts";
 import { annotationsOf, servingKinds } from "../kubernetes/live-fields.ts";
 import { readinessOf } from "../kubernetes/readiness.ts";
 import type { ObjectChange } from "../planner/changes.ts";
+import { claimOrderOf } from "../planner/claim-order.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 import { rollbackManager } from "./pulumi-writer.ts";
 import { unknown } from "../runtime/registration.ts";
@@ -14,17 +15,33 @@ export const skipsAwait = (object: KubeObject): boolean => annotationsOf(object)
 
 export const nameOf = ({ kind, metadata }: KubeObject): string => `${kind}/${metadata.name}`;
 
+/** Whether the state may be wrong about an object, as after an edit by hand, `dev`, or a write that Pulumi has cancelled. */
+type IsStale = (change: ObjectChange) => boolean;
+
+/** What Pulumi's run must know of a plan. */
+export function findingsFor(
+  changes: readonly ObjectChange[],
+  isUp: boolean,
+  isStale: IsStale = () => false,
+): RunFindings {
+  const reordered = changes.filter(
+    ({ desired, object }) => claimOrderOf(desired.object).join() !== claimOrderOf(object).join(),
+  );
+  return {
+    annotations: annotationsFor(changes, isUp, isStale),
+    claimOrders: Object.fromEntries(reordered.map(({ object }) => [nameOf(object), claimOrderOf(object)])),
+  };
+}
+
 /**
  * The annotations with which Pulumi writes the objects that its state is wrong about, and does not wait for workloads that are already down.
  * Otherwise objects keep the values that they have, which is no change.
- *
- * @param isStale whether the state may be wrong about any object, as after `dev`, or after a write that Pulumi has cancelled
  */
 export function annotationsFor(
   changes: readonly ObjectChange[],
   isUp: boolean,
-  isStale: boolean = false,
-): RunAnnotations {
+  isStale: IsStale = () => false,
+): NonNullable<RunFindings["annotations"]> {
   const needed = new Set(changes.flatMap(({ action, desired }) => (action === "same" ? [] : desired.dependencies)));
   // The provider would wait for ten minutes, and fail. Whether such a workload fails the run is decided afterwards.
   const isSkipped = ({ live, desired }: ObjectChange) =>
@@ -42,14 +59,14 @@ export function annotationsFor(
 }
 
 /** Objects with one name in several namespaces share the latest value, as a program knows an object's namespace only later. */
-function reappliedOf(namesakes: readonly ObjectChange[], isUp: boolean, isStale: boolean): string | undefined {
+function reappliedOf(namesakes: readonly ObjectChange[], isUp: boolean, isStale: IsStale): string | undefined {
   const updated = namesakes.filter(({ action, object }) => action === "update" && object.kind !== "Job");
   // The rollback of an earlier quorum has left only its field manager. A preview must not take an unknown image for a change.
   const isRolledBack = ({ live, fields }: ObjectChange) =>
     live !== undefined &&
     (isUp || fields.some(({ to }) => to !== unknown)) &&
     managersOf(live).some(({ manager, operation }) => manager === rollbackManager && operation === "Update");
-  const written = updated.find((change) => isStale || isRolledBack(change))?.live;
+  const written = updated.find((change) => isStale(change) || isRolledBack(change))?.live;
   if (written !== undefined) return String(written.metadata["resourceVersion"]);
   const values = namesakes.flatMap(({ live }) => (live && annotationsOf(live)[reappliedAnnotation]) ?? []);
   return values.toSorted((a, b) => Number(b) - Number(a))[0];

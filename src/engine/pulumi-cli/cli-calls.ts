@@ -5,15 +5,15 @@ import { describe, identityOf } from "../runtime/objects.ts";
 import type { PulumiPlan } from "./pulumi-plan.ts";
 import { expectSuccess, type OnStack, type PulumiSettings } from "./pulumi-stack.ts";
 import { type PulumiState, withClusterAccess } from "./pulumi-state.ts";
-import { annotationsVariable } from "../../program/run-annotations.ts";
-import { annotationsFor } from "./annotate-run.ts";
+import { findingsVariable } from "../../program/run-findings.ts";
+import { findingsFor } from "./annotate-run.ts";
 
 export const show = async (onStack: OnStack, args: readonly string[]): Promise<void> =>
   expectSuccess(args[0] ?? "", await onStack(args, { inherit: true }));
 
 export function annotating(cli: OnStack, { cluster }: PulumiPlan, isUp: boolean): OnStack {
-  const annotations = JSON.stringify(annotationsFor(cluster?.plan.changes ?? [], isUp));
-  return (args, options) => cli(args, { ...options, env: { ...options?.env, [annotationsVariable]: annotations } });
+  const findings = JSON.stringify(findingsFor(cluster?.plan.changes ?? [], isUp));
+  return (args, options) => cli(args, { ...options, env: { ...options?.env, [findingsVariable]: findings } });
 }
 
 export function reportReruns({ log }: PulumiSettings, { cluster }: PulumiPlan): void {

@@ -1,6 +1,6 @@
 import { stackLabel } from "../../../components/platform/stack-labels.ts";
 import { defaultsOfValues } from "../../config/schema/editions.ts";
-import { reappliedAnnotation } from "../../program/run-annotations.ts";
+import { reappliedAnnotation } from "../../program/run-findings.ts";
 import { asFailure, Interrupted } from "../../system/errors.ts";
 import type { PlannedCluster, StackPlan } from "../engine.ts";
 import { liveEntry } from "../inventory/adopt.ts";
@@ -19,6 +19,7 @@ import { planWaves } from "../runtime/waves.ts";
 import { claimOf, type Evaluation, openCluster, type Session } from "../session/session.ts";
 import { withFormerNames } from "./foreign-objects.ts";
 import { stateEntries } from "./state-objects.ts";
+import { findRuns, findUnrecorded, type Unrecorded } from "./unrecorded-objects.ts";
 import { skipAwaitAnnotation } from "./annotate-run.ts";
 import { evaluateObjects, type UnbuiltProgram } from "../session/evaluate-objects.ts";
 
@@ -31,7 +32,7 @@ export interface PulumiRun {
   /** Whether a cluster that cannot be read is only a warning, as for a preview, or if host steps may repair it. */
   readonly mayBeDown: boolean;
   /** The output of `pulumi stack export`. @default the stack's workloads are found by their labels */
-  readonly state?: string;
+  readonly state?: string | undefined;
   /** Whether the program has further objects, which the session's program does not create. @default false */
   readonly isPartial?: boolean;
 }
@@ -45,6 +46,8 @@ interface OpenStack extends Omit<PlannedCluster, "plan"> {
 /** The plan of a run of Pulumi's engine. */
 export interface PulumiPlan extends StackPlan, Pick<UnbuiltProgram, "resources"> {
   readonly cluster: (OpenStack & PlannedCluster) | undefined;
+  /** The stack's objects that Pulumi's state lacks. @default none, or the state is not known */
+  readonly unrecorded?: readonly Unrecorded[];
 }
 
 /** Runs the direct engine's planner for a run of Pulumi's. Builds no image, and changes no object. */
@@ -63,7 +66,13 @@ export async function compareForPulumi<Plan extends PulumiPlan>(
   stack: OpenStack | undefined = plan.cluster,
 ): Promise<Plan> {
   try {
-    return { ...plan, cluster: stack && { ...stack, plan: await planForPulumi(session, stack, plan, run) } };
+    if (stack === undefined) return { ...plan, cluster: undefined };
+    const [changes, jobs] = await Promise.all([
+      planForPulumi(session, stack, plan, run),
+      run.state === undefined ? [] : findRuns(stack, plan.objects),
+    ]);
+    const unrecorded = run.state === undefined ? [] : findUnrecorded(run.state, changes, jobs);
+    return { ...plan, cluster: { ...stack, plan: changes }, unrecorded };
   } catch (error) {
     if (run.isUp || !isForbidden(error)) return { ...plan, cluster: undefined, failure: asFailure(error) };
     session.log(`warning: only the policy is checked, as this account may not try the changes: ${firstLine(error)}`);
@@ -111,7 +120,9 @@ async function planForPulumi(
   { state, isPartial = false }: PulumiRun,
 ): Promise<ChangePlan> {
   const { kubectl, home, inventory } = stack;
-  const inState = state === undefined ? [] : stateEntries(state, program);
+  const inState = (state === undefined ? [] : stateEntries(state, program)).filter(
+    ({ byUser }) => !(isPartial && byUser),
+  );
   const labelled = inState.length > 0 ? [] : await findWorkloads(stack, program.objects);
   // Only services have their name as this label. Any other workload may be one of the program's further objects.
   const known = labelled.filter(({ metadata }) => !isPartial || metadata.labels?.["app"] === metadata.name);

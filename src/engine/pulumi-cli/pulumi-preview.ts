@@ -1,6 +1,5 @@
 import { ExitError } from "../../system/errors.ts";
 import type { PreviewOptions } from "../engine.ts";
-import { describe } from "../runtime/objects.ts";
 import { reportHiddenSecrets } from "../session/session.ts";
 import type { Target } from "../targets.ts";
 import { planPulumiRun } from "./pulumi-plan.ts";
@@ -8,7 +7,7 @@ import { openHostSteps } from "./host-steps.ts";
 import type { OnStack, PulumiSettings } from "./pulumi-stack.ts";
 import { parseState, readPulumiState } from "./pulumi-state.ts";
 import { targetFlags } from "./pulumi-targets.ts";
-import { excludedFlags, staleObjects } from "./state-objects.ts";
+import { describeDrift, driftedObjects, excludedFlags } from "./state-objects.ts";
 import { reportChecks } from "./supervise.ts";
 import { askResources } from "./ask-program.ts";
 import { exportState } from "./stored-state.ts";
@@ -49,12 +48,10 @@ export async function showPreview(
   await reportChecks(session, checked);
   reportReruns(settings, checked);
   const plan = checked.cluster?.plan;
-  const edited = plan === undefined ? [] : staleObjects(state, plan).filter(({ differs }) => differs);
+  const edited = plan === undefined ? [] : driftedObjects(state, plan);
   const refreshes = expectsNoChange && withAccess(state, settings) === undefined;
-  for (const { identity } of edited)
-    session.log(
-      `! ${describe(identity)} is not as Pulumi's state has it, so this preview may omit its change; npx quorum up makes it`,
-    );
+  for (const each of edited)
+    session.log(`! ${describeDrift(each)}, which this preview may omit; npx quorum up restores it`);
   await show(onStack, [
     "preview",
     ...(json ? ["--json"] : []),

@@ -18,6 +18,8 @@ export interface StateResource {
   readonly external?: boolean;
   readonly inputs?: Readonly<Record<string, unknown>>;
   readonly outputs?: Readonly<Record<string, unknown>>;
+  /** When it came into the state. */
+  readonly created?: string;
   readonly retainOnDelete?: boolean;
   readonly protect?: boolean;
   readonly dependencies?: readonly string[];
@@ -27,7 +29,7 @@ export interface StateResource {
 interface ExportedState {
   readonly deployment?: {
     readonly resources?: readonly StateResource[] | null;
-    readonly pending_operations?: readonly unknown[] | null;
+    readonly pending_operations?: readonly { readonly resource?: Partial<StateResource> }[] | null;
   };
 }
 
@@ -42,6 +44,19 @@ export function parseState(exported: string) {
       deployment: { ...state.deployment, resources },
     }),
   };
+}
+
+/**
+ * A state without the operations that a killed run has begun, about which Pulumi warns in every later run.
+ *
+ * @returns undefined without any, and if one concerns no Kubernetes object: only the user can find out what became of that
+ */
+export function withoutPendingObjects(exported: string): object | undefined {
+  const state = parseJson(exported, "the Pulumi state") as ExportedState;
+  const pending = state.deployment?.pending_operations ?? [];
+  if (pending.length === 0 || !pending.every(({ resource }) => resource?.type?.startsWith("kubernetes:") === true))
+    return undefined;
+  return { ...state, deployment: { ...state.deployment, pending_operations: [] } };
 }
 
 const stepType = "command:remote:Command";

@@ -13,7 +13,8 @@ import { keepClaims } from "../inventory/keep-claims.ts";
 import { deletedOf } from "../inventory/removals.ts";
 import { NoResponseError } from "../kubernetes/kubectl.ts";
 import { deleteJob } from "../planner/failed-jobs.ts";
-import { pulumiId } from "../runtime/objects.ts";
+import { withLiveClaimOrder } from "../planner/claim-order.ts";
+import { type KubeObject, pulumiId } from "../runtime/objects.ts";
 import type { Registration } from "../runtime/registration.ts";
 import { evaluate, type Session } from "../session/session.ts";
 import type { Target } from "../targets.ts";
@@ -22,9 +23,17 @@ import { openHostSteps } from "./host-steps.ts";
 import { type ImportFile, createImportFile, withProgramInputs } from "./import-file.ts";
 import { refuseProtectedRemovals } from "./protected-resources.ts";
 import { expectSuccess, failureOf, type OnStack, type PulumiSettings } from "./pulumi-stack.ts";
-import { type BuiltImage, parseState, type PulumiState, readPulumiState, withSshKey } from "./pulumi-state.ts";
+import {
+  type BuiltImage,
+  parseState,
+  type PulumiState,
+  readPulumiState,
+  withoutPendingObjects,
+  withSshKey,
+} from "./pulumi-state.ts";
 import { targetFlags } from "./pulumi-targets.ts";
-import { mislabelledJobs, staleObjects } from "./state-objects.ts";
+import { mislabelledJobs, staleObjects, stateEntries } from "./state-objects.ts";
+import { adoptionLine, deleteAbandonedRuns, importable, renamedObjects } from "./unrecorded-objects.ts";
 import { supervise } from "./supervise.ts";
 import { usesClusterRegistry } from "../../plan/images/index.ts";
 import { withoutDeleting } from "./foreign-objects.ts";
@@ -165,12 +174,16 @@ export async function write(
     );
 
   const change = ["up", "--yes", "--skip-preview", ...flags];
+  const { unrecorded = [] } = checked;
+  const adopts =
+    !takesOver && !state.isEmpty && unrecorded.length > 0 && renamedObjects(exported, checked).length === 0;
+  if (adopts) settings.log(adoptionLine(unrecorded));
   const env = {
-    ...((takesOver || (cluster?.plan.adopted ?? []).length > 0) && adopt),
+    ...((takesOver || adopts || (cluster?.plan.adopted ?? []).length > 0) && adopt),
     // The program checks the cluster itself, once its host steps have created or repaired it.
     ...(cluster === undefined && { [checkedVariable]: "policy" }),
   };
-  let after = state;
+  let written = exported;
   // Cancelling could leave one of the user's own resources half created.
   const mayCancel = isSparing || userResources(checked.resources).size === 0;
   const oldConnections = await supervise(session, checked, options, async (report, stuck) => {
@@ -179,11 +192,12 @@ export async function write(
     const args = [...change, ...(isStale && !refreshesLater ? ["--refresh"] : [])];
     const own = { inherit: true, env, signal: mayCancel ? stuck : undefined, killSignal: "SIGINT" } as const;
     const failure = failureOf("up", await withoutTasks(() => onStack(args, own)));
-    after = await exportState(onStack, "--show-secrets").then(readPulumiState, (error: unknown) => {
+    written = await exportState(onStack, "--show-secrets").catch((error: unknown) => {
       // The failure of `up` is the one to report.
       if (failure === undefined) throw error;
-      return state;
+      return exported;
     });
+    const after = readPulumiState(written);
     const now = accessOf(after, settings);
     const images = after.images.map(({ imageName, digest }) => `${withoutTag(imageName)}@${digest}`);
     if (now !== undefined) await report(images);
@@ -193,10 +207,16 @@ export async function write(
       await recordRecreated(onStack, checked, exported, settings);
     throw error;
   });
-  // After a takeover the provider records in the state that it adopted the objects; without that, every preview would show a change.
-  if (takesOver || refreshesLater)
+  if (cluster !== undefined && flags.length === 0) {
+    const recorded = new Set(stateEntries(written).map(({ kind, name }) => `${kind}/${name}`));
+    await deleteAbandonedRuns(cluster.kubectl, unrecorded, recorded, session.timeoutSeconds);
+    const finished = withoutPendingObjects(written);
+    if (finished !== undefined) await importState(onStack, finished, settings);
+  }
+  // The provider records in the state that it has adopted objects; without another run, every preview would show a change.
+  if (takesOver || adopts || refreshesLater)
     expectSuccess("up", await onStack([...change, ...(refreshesLater ? ["--refresh"] : [])]));
-  await reportImages(after.images, settings);
+  await reportImages(readPulumiState(written).images, settings);
   return { outputs: await readOutputs(onStack), oldConnections };
 }
 
@@ -235,25 +255,31 @@ async function reportImages(images: readonly BuiltImage[], { workspace, pushed }
 /** Fills an empty state with the direct engine's objects, or else with objects that the stack retained when it was deleted. */
 async function importFromCluster(
   onStack: OnStack,
-  { cluster, resources }: PulumiPlan,
+  { cluster, resources, unrecorded = [] }: PulumiPlan,
   settings: PulumiSettings,
 ): Promise<void> {
   const createdDirectly = cluster?.inventory !== undefined;
   // The provider fails to create objects that exist. The checks have refused those of others.
-  const present = (cluster?.plan.changes ?? []).filter(
-    ({ live, desired: { protect, retain } }) => live !== undefined && (createdDirectly || protect || retain),
-  );
+  const present = importable(unrecorded).filter(({ desired }) => createdDirectly || desired.protect || desired.retain);
   if (!createdDirectly && present.length === 0) return;
   const file = createImportFile(
     resources,
-    present.map(({ desired: { urn, object } }) => ({ urn, id: pulumiId(object) })),
+    present.map(({ desired: { urn }, live }) => ({ urn, id: pulumiId(live) })),
   );
   settings.log(
     createdDirectly
       ? `the direct engine created this stack: importing ${count(file.resources.length, "resource")} into the Pulumi CLI's state`
       : `${count(present.length, "object")} of the stack remained in the cluster when it was deleted: importing into the Pulumi CLI's state`,
   );
-  await importObjects(onStack, file, resources, settings);
+  const liveOf = new Map(present.map(({ desired, live }) => [desired.urn, live]));
+  // With the program's own order of claims in the state, the run would replace a StatefulSet.
+  const asRunning = resources.map((resource) => {
+    const live = liveOf.get(resource.urn);
+    return live === undefined
+      ? resource
+      : { ...resource, inputs: withLiveClaimOrder(resource.inputs as KubeObject, live) };
+  });
+  await importObjects(onStack, file, asRunning, settings);
 }
 
 async function importObjects(

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { reappliedAnnotation } from "../../program/run-annotations.ts";
+import { reappliedAnnotation } from "../../program/run-findings.ts";
 import { appliersOf, handToPulumi, replaceAll, transferFields } from "../inventory/adopt.ts";
 import { type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
 import { managersOf } from "../kubernetes/managed-fields.ts";

@@ -1,4 +1,4 @@
-import { reappliedAnnotation } from "../../program/run-annotations.ts";
+import { reappliedAnnotation } from "../../program/run-findings.ts";
 import { type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
 import { annotationsOf } from "../kubernetes/live-fields.ts";
 import { keyOf } from "../runtime/objects.ts";

@@ -11,14 +11,18 @@ import { describe, identityOf, type KubeObject } from "../runtime/objects.ts";
 import type { Session } from "../session/session.ts";
 import { type PulumiPlan, compareForPulumi, findWorkloads, planPulumiRun, type PulumiRun } from "./pulumi-plan.ts";
 import { reportChecks, supervise } from "./supervise.ts";
-import type { RunAnnotations } from "../../program/run-annotations.ts";
-import { annotationsFor, nameOf } from "./annotate-run.ts";
-import { findUnwritten } from "./unwritten-workloads.ts";
+import type { RunFindings } from "../../program/run-findings.ts";
+import { findingsFor, nameOf } from "./annotate-run.ts";
+import { findUnwritten } from "./unwritten-objects.ts";
+import { describeDrift, driftedObjects } from "./state-objects.ts";
+import { adoptionLine, deleteAbandonedRuns, describeUnrecorded, mayAdopt } from "./unrecorded-objects.ts";
+import { defaultsOfValues } from "../../config/schema/editions.ts";
+import type { ObjectChange } from "../planner/changes.ts";
 
 /** The program of a plain `pulumi up` or `preview`, which waits for its checks before it declares an object. */
 export interface RunningProgram extends PulumiRun {
   /** Lets it continue. */
-  readonly proceed: (annotations: RunAnnotations) => void;
+  readonly proceed: (findings: RunFindings) => void;
   /** Asks it to give Pulumi no further resource, and to report the run as failed. */
   readonly stop: () => void;
   readonly messages: AsyncIterable<ProgramMessage>;
@@ -30,13 +34,44 @@ export function runningDeployer(session: Session, program: RunningProgram): Depl
     plan: async () => withTransfers(await planPulumiRun(session, program)),
     compare: async (plan) => withTransfers(await compareForPulumi(session, plan, program)),
     show: async (plan) => {
-      warnAboutReruns(session, plan);
       await reportChecks(session, plan);
-      program.proceed(annotationsFor(plan.cluster?.plan.changes ?? [], false, plan.cluster?.inventory !== undefined));
+      program.proceed(reportFindings(session, program, plan));
       return undefined;
     },
     write: (plan, options) => superviseProgram(session, program, plan, options),
   };
+}
+
+/** Says how the cluster differs from Pulumi's state, and what this run does about it. @param isUnproven whether the last run has not ended well */
+function reportFindings(
+  session: Session,
+  { state, isUp }: PulumiRun,
+  plan: PulumiPlan,
+  isUnproven = false,
+): RunFindings {
+  const { log, config } = session;
+  const { cluster, unrecorded = [] } = plan;
+  warnAboutReruns(session, plan);
+  if (cluster === undefined) return {};
+  const isAllStale = isUnproven || cluster.inventory !== undefined;
+  const reverts = isAllStale || defaultsOfValues(config.values).revertsUnderPulumi;
+  const drifted = state === undefined ? [] : driftedObjects(state, cluster.plan);
+  const fix = `npx quorum up --stack ${config.stack}`;
+  for (const each of drifted)
+    log(
+      reverts && each.change.live !== undefined
+        ? `warning: ${describeDrift(each)}; pulumi up reverts that`
+        : `warning: ${describeDrift(each)}, and pulumi up does not restore it; run ${fix}`,
+    );
+  const adopts = state !== undefined && unrecorded.length > 0 && mayAdopt(state, plan);
+  if (adopts) log(adoptionLine(unrecorded));
+  else if (unrecorded.length > 0 && cluster.inventory === undefined)
+    log(
+      `warning: Pulumi's state lacks ${describeUnrecorded(unrecorded)}, which pulumi up cannot create again; if you are logged in to the stack's backend, run ${fix}`,
+    );
+  const isStale = (change: ObjectChange): boolean =>
+    isAllStale || (reverts && drifted.some((each) => each.change === change));
+  return { ...findingsFor(cluster.plan.changes, isUp, isStale), adopts };
 }
 
 async function superviseProgram(
@@ -45,31 +80,42 @@ async function superviseProgram(
   checked: PulumiPlan,
   options: WriteOptions,
 ): Promise<Written> {
-  warnAboutReruns(session, checked);
-  const { cluster } = checked;
+  const { cluster, unrecorded = [] } = checked;
+  const findings = reportFindings(session, program, checked, Object.keys(options.history?.unproven ?? {}).length > 0);
   if (cluster !== undefined) await repeatPlatformJobs(session, cluster);
-  let built: readonly string[] = [];
-  const isStale = cluster?.inventory !== undefined || Object.keys(options.history?.unproven ?? {}).length > 0;
+  let end: ProgramMessage = {};
   const supervised = { ...session, lacksTimeoutOption: true };
   const oldConnections = await supervise(supervised, checked, options, async (report, stuck) => {
     stuck?.addEventListener("abort", program.stop);
-    program.proceed(annotationsFor(cluster?.plan.changes ?? [], true, isStale));
+    program.proceed(findings);
     const failure = "pulumi up has failed";
-    for await (const { images, declared, failed } of program.messages) {
-      if (failed === true) return { failure };
-      if (images !== undefined) await report((built = images));
-      if (declared === undefined) continue;
-      await keepRemovedClaims(session, checked, new Set(declared));
+    const jobs: string[] = [];
+    for await (const message of program.messages) {
+      if (message.job !== undefined) jobs.push(message.job);
+      end = { ...end, ...message };
+      if (message.failed === true) return { failure };
+      if (message.images !== undefined) await report(message.images);
+      if (message.declared === undefined) continue;
+      await keepRemovedClaims(session, checked, new Set(message.declared));
       return { failure: undefined };
     }
-    return { failure, mayBeCancelled: true };
+    return { failure, mayBeCancelled: true, jobs };
   });
-  const unwritten = cluster === undefined ? [] : await findUnwritten(cluster.kubectl, cluster.plan.changes, built);
-  if (unwritten.length > 0)
+  if (cluster === undefined) return { outputs: {}, oldConnections };
+  const { images = [], declared, skipped = [] } = end;
+  const { revertsUnderPulumi } = defaultsOfValues(session.config.values);
+  const { missing, unchanged } = await findUnwritten(cluster.kubectl, cluster.plan.changes, images, revertsUnderPulumi);
+  const gaps = [
+    ...skipped.map((name) => `the migration ${name} has not run`),
+    ...missing.map((object) => `${describe(identityOf(object))} is missing`),
+    ...unchanged.map((object) => `${describe(identityOf(object))} is not as the stack file has it`),
+  ];
+  if (gaps.length > 0)
     session.log(
-      `warning: the pods of ${list(unwritten.map(nameOf))} are not as the stack file has them, because of --target or a change that Pulumi's state lacks; to deploy them, run npx quorum up --stack ${session.config.stack}`,
+      `warning: after this run, ${list(gaps)}, because of --target or a change that Pulumi's state lacks; to deploy all, run npx quorum up --stack ${session.config.stack}`,
     );
-  return { outputs: {}, isPartial: unwritten.length > 0, oldConnections };
+  else await deleteAbandonedRuns(cluster.kubectl, unrecorded, new Set(declared), session.timeoutSeconds);
+  return { outputs: {}, isPartial: gaps.length > 0, oldConnections };
 }
 
 /** A program cannot tell whether `--target` includes the new workload, so it must not stop the old one. */

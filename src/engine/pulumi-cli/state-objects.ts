@@ -1,7 +1,8 @@
-import { valueAt } from "../../plan/util/index.ts";
+import { list, valueAt } from "../../plan/util/index.ts";
 import type { InventoryEntry } from "../inventory/inventory.ts";
-import type { ChangePlan } from "../planner/changes.ts";
-import { identityOf, keyOf, type ObjectIdentity } from "../runtime/objects.ts";
+import type { ChangePlan, ObjectChange } from "../planner/changes.ts";
+import { diffObjects, type FieldChange, shortPath } from "../runtime/object-diff.ts";
+import { describe, identityOf, keyOf, type ObjectIdentity } from "../runtime/objects.ts";
 import { unknown } from "../runtime/registration.ts";
 import type { Evaluation } from "../session/session.ts";
 import type { PulumiPlan } from "./pulumi-plan.ts";
@@ -25,23 +26,44 @@ export function stateEntries(exported: string, program?: Pick<Evaluation, "resou
 
 interface StaleObject {
   readonly urn: string;
-  readonly identity: ObjectIdentity;
-  /** Whether it is known to differ from the program: it may only have a built image, which is unknown before the run. */
-  readonly differs: boolean;
+  readonly change: ObjectChange;
+  /** The fields that others have changed, and that the program has otherwise. An object can also be stale for its status alone. */
+  readonly edited: readonly FieldChange[];
 }
 
-/** The objects of a plan that others have deleted or changed since Pulumi wrote them, so that its state hides the difference. */
-export function staleObjects(exported: string, { changes }: ChangePlan): StaleObject[] {
+/** The objects of a plan that others have deleted or changed since Pulumi wrote them, so that its state may hide a difference. */
+export function staleObjects(exported: string, { changes }: Pick<ChangePlan, "changes">): StaleObject[] {
   const versionOf = (object: unknown) =>
     valueAt(object, ["metadata", "generation"]) ?? valueAt(object, ["metadata", "resourceVersion"]);
   const byKey = new Map(changes.map((change) => [keyOf(identityOf(change.object)), change]));
   return parseState(exported).resources.flatMap((resource) => {
     const identity = identityIn(resource);
-    const { action = "same", live, fields = [] } = (identity && byKey.get(keyOf(identity))) ?? {};
-    if (identity === undefined || action === "same") return [];
+    const change = identity && byKey.get(keyOf(identity));
+    if (change === undefined || change.action === "same") return [];
+    const { live, fields } = change;
     if (live !== undefined && versionOf(live) === versionOf(resource.outputs)) return [];
-    return { urn: resource.urn, identity, differs: live === undefined || fields.some(({ to }) => to !== unknown) };
+    const since = live === undefined ? [] : diffObjects({ ...live, ...resource.outputs }, live);
+    // A state may hide its secrets, and a plan only has the position of a built image.
+    const isEdited = ({ path, from, to, secret }: FieldChange): boolean =>
+      since.some((other) => (to === unknown ? other.to === from && !secret : secret || other.path === path));
+    return { urn: resource.urn, change, edited: fields.filter(isEdited) };
   });
+}
+
+/** Those that are known to be deleted or changed. */
+export const driftedObjects = (exported: string, plan: Pick<ChangePlan, "changes" | "reruns">): StaleObject[] =>
+  staleObjects(exported, plan).filter(({ change: { live, desired }, edited }) =>
+    live === undefined ? plan.reruns?.some((rerun) => rerun.desired === desired) !== true : edited.length > 0,
+  );
+
+/** Such as `Deployment shop/web was changed outside Pulumi (replicas)`. Values are not shown, as they may be secrets. */
+export function describeDrift({ change: { object, live }, edited }: StaleObject): string {
+  const name = describe(identityOf(object));
+  if (live === undefined) return `${name} was deleted outside Pulumi`;
+  const paths = edited.map(({ path, to }) =>
+    to === unknown ? (path.split(".").at(-1) ?? "") : shortPath(object, path),
+  );
+  return `${name} was changed outside Pulumi (${list([...new Set(paths)])})`;
 }
 
 /** The URNs of Jobs that Pulumi would replace unless they are refreshed: an update by release 0.2.1 has put their generated labels into the state. */

@@ -10,6 +10,7 @@ import { withoutKubectlFields } from "../inventory/kubectl-fields.ts";
 import { type Kubectl, type KubectlTarget, LiveObjects, NoResponseError } from "../kubernetes/kubectl.ts";
 import { rollsBack } from "../kubernetes/last-good.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
+import { readinessOf } from "../kubernetes/readiness.ts";
 import { managesGeneratedLabels, withUnmanagedLabels } from "../planner/one-off.ts";
 import { kubectlFieldsLines } from "../planner/report.ts";
 import { deleteUnstarted } from "../planner/unstarted-migrations.ts";
@@ -40,6 +41,8 @@ export interface PulumiResult {
   readonly failure: string | undefined;
   /** Whether the failure may be Ctrl-C: the engine ends its program in the same way. @default false */
   readonly mayBeCancelled?: boolean;
+  /** The names of the Jobs that it has waited for. One that an earlier run has left failed ends this one too. @default none */
+  readonly jobs?: readonly string[];
   /** Whether Pulumi can be started once more. @default false */
   readonly isRepeatable?: boolean;
   /** The cluster, if the run has created or repaired it. @default that of the checks */
@@ -104,7 +107,10 @@ export async function supervise(
     log(`${delayedLine(run.delayed)}; Pulumi runs again`);
     run = await runPulumi(run.delayed);
   }
-  const { result, diagnoses, failed } = run;
+  const { result, diagnoses } = run;
+  const hasFailed = (job: KubeObject) =>
+    job.kind === "Job" && result.jobs?.includes(job.metadata.name) === true && readinessOf(job).failed === true;
+  const failed = run.failed.length > 0 || result.jobs === undefined ? run.failed : (await read()).filter(hasFailed);
   if (isDelayed())
     throw new Error(
       `${result.failure}\n${delayedLine(run.delayed)}; nothing is rolled back, and the same command continues the deployment`,

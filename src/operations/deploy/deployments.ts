@@ -10,6 +10,7 @@ import { chooseSecrets, previewSecrets } from "../secrets/checkout-secrets.ts";
 import { copySecretsForBackups } from "../secrets/copy-secrets.ts";
 import { recoverSecrets } from "../secrets/recover-secrets.ts";
 import { chooseCluster } from "../stack/choose-cluster.ts";
+import { moveClusterRecord, previewRename } from "../stack/renamed-stack.ts";
 import { printAccessHints, resolveUrls } from "./access-hints.ts";
 import { checkPolicy, checkPolicyUnderPulumi, confirmDataLoss } from "./check-plan.ts";
 import {
@@ -45,6 +46,7 @@ export const forPreview = (deployment: Deployment): Deployment => ({
     [chooseSecrets, previewSecrets],
     [verifySignatures, previewSignatures],
     [deferHostSteps, previewDeferredSteps],
+    [moveClusterRecord, previewRename],
     ...without(requireDeployAccess, fillLocalRegistry, ensureOwner, omitKnownAdvice, checkHosts, confirmDataLoss),
     ...(deployment.replaced ?? []),
   ]),

@@ -48,6 +48,8 @@ export interface Run<Own = object> {
   readonly program?: Session["program"];
   /** Set by `selectEngine`. */
   readonly engine?: StackEngine | undefined;
+  /** Set by `findFormerName`, after `pulumi stack rename`. */
+  readonly formerName?: string;
   /** Set by `omitKnownAdvice`, and filled by the log. */
   readonly advice?: Advice;
   /** Set by `skipUnchangedHosts`, if the run goes on without the hosts. */

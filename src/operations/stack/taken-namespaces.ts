@@ -1,6 +1,7 @@
 import { findByLabel } from "../../engine/inventory/adopt.ts";
 import { isForeign, plainHome, type StackHome } from "../../engine/inventory/stack-home.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
+import { siblingIn, siblingMessage } from "../../program/cluster/other-stack.ts";
 import { stackNamespaces } from "../records/plan-outline.ts";
 import { openStackCluster, readForGuard } from "./open-cluster.ts";
 import { lacksKubeconfig, openPulumiState } from "./open-engine.ts";
@@ -30,20 +31,29 @@ async function readState(run: Run): Promise<string | undefined> {
   return (await openPulumiState(run, run.engine)).read();
 }
 
+/** The names under which Pulumi's state has written objects, if the stack's namespaces have other labels than its own. */
+export async function formerNamesOf(run: Run): Promise<NonNullable<StackHome["formerNames"]>> {
+  const isTaken = run.engine?.engine === "cli" && (await findTakenNamespaces(run)).length > 0;
+  const state = isTaken ? await readState(run) : undefined;
+  if (state === undefined) return [];
+  const { withFormerNames } = await import("../../engine/pulumi-cli/foreign-objects.ts");
+  return (await withFormerNames((await openStackCluster(run.stack)).kubectl, homeOf(run), state)).formerNames ?? [];
+}
+
 /**
  * A step of every deployment, before it builds or writes anything: a namespace also names the stack's place in the cluster's registry.
  *
  * @throws if a namespace of the stack belongs to another stack
  */
 export async function refuseTakenNamespaces(run: Run): Promise<void> {
-  let taken = await findTakenNamespaces(run);
-  const state = taken.length === 0 ? undefined : await readState(run);
-  if (state !== undefined) {
-    const { withFormerNames } = await import("../../engine/pulumi-cli/foreign-objects.ts");
-    const home = await withFormerNames((await openStackCluster(run.stack)).kubectl, homeOf(run), state);
-    taken = taken.filter(({ metadata }) => isForeign(metadata.labels, home));
-  }
-  if (taken.length > 0) throw takenError(run, taken);
+  const found = await findTakenNamespaces(run);
+  const home = { ...homeOf(run), formerNames: found.length === 0 ? [] : await formerNamesOf(run) };
+  const taken = found.filter(({ metadata }) => isForeign(metadata.labels, home));
+  if (taken.length === 0) return;
+  const { namespaces } = run.stack.config();
+  const other = siblingIn(taken.find(({ metadata }) => metadata.name === namespaces.apps)?.metadata.labels, home);
+  const isUnderPulumi = run.program !== undefined && other !== undefined;
+  throw isUnderPulumi ? new Error(siblingMessage(home.stack, other, namespaces)) : takenError(run, taken);
 }
 
 /** The same for `down`, unless the stack has something of its own to delete, as after an edit of its namespaces. */

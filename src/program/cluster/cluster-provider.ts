@@ -10,11 +10,13 @@ import type { ControlPlane } from "../../../components/control-plane/control-pla
  *
  * @param dependsOn the user's resources, which Pulumi then deletes after all objects
  * @param content of a kubeconfig that the program has given. The state has it, so that `destroy` works without its file
+ * @param adopts whether it takes over an object that exists, where it would fail to create it
  */
 export function createProvider(
   cluster: ControlPlane,
   dependsOn: readonly pulumi.Input<pulumi.Resource>[] = [],
   content?: string,
+  adopts = false,
 ): k8s.Provider {
   // The SDK defaults `kubeconfig` to this machine's KUBECONFIG. Without the input, the provider reads that variable in each run.
   const withoutDefault: pulumi.ResourceTransformation = ({ props, opts }) => ({
@@ -30,6 +32,7 @@ export function createProvider(
       enableServerSideApply: true,
       // The program's values take precedence over those of other field managers.
       enablePatchForce: true,
+      ...(adopts && { upsertExistingObjects: true }),
     },
     { dependsOn: [cluster, ...dependsOn], transformations: [withoutDefault] },
   );

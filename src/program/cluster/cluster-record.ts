@@ -8,12 +8,16 @@ import { planConnections } from "../../plan/connections/index.ts";
 import { hairpinConnections } from "../../plan/ingress/index.ts";
 import { loadConfig, overwriteConfig, type StackConfig } from "../load-config.ts";
 import { fileOfRecord, type ClusterRecordFile, recordText, withRecord } from "../../config/record-file.ts";
-import { runnerOf } from "../../config/runner.ts";
+import { isOffline } from "../../config/offline.ts";
+import { checkedVariable, runnerOf } from "../../config/runner.ts";
 import { isCi } from "../../system/machine-facts.ts";
 import { projectRoot } from "../../system/paths.ts";
 import { refuseOtherCluster } from "./cluster-identity.ts";
 import { readPath, withCluster } from "./cluster-reads.ts";
 import type { StackContext } from "../context.ts";
+import { isPulumiEngine } from "../supervisor.ts";
+import { siblingIn, siblingMessage } from "./other-stack.ts";
+import { previewOffline } from "./preview-offline.ts";
 import { readCluster } from "./read-cluster.ts";
 import { monitoredNamespaces, type ReadApiPath } from "./scrape-targets.ts";
 import { recordFile } from "../../config/stack-paths.ts";
@@ -37,9 +41,14 @@ export async function loadWithRecord(stack: string): Promise<StackConfig> {
     overwriteConfig(withRecord(given, recordFile(join(projectRoot, `Pulumi.${stack}.yaml`), stack)));
   const config = loadConfig();
   if (config.offline || config.controlPlane.mode !== "existing") return config;
+  const { context, kubeconfig } = config.controlPlane;
+  const read: ReadApiPath = (at) => withCluster({ context, kubeconfig }, (kubectl) => readPath(kubectl, at));
+  if (isPulumiEngine() && pulumi.runtime.isDryRun()) {
+    // Every account may read the version.
+    await read("/version").catch(previewOffline);
+    if (isOffline(pulumi.runtime.allConfig())) return loadConfig();
+  }
   if (config.cluster !== undefined) {
-    const { context, kubeconfig } = config.controlPlane;
-    const read: ReadApiPath = (at) => withCluster({ context, kubeconfig }, (kubectl) => readPath(kubectl, at));
     // quorum's commands have already warned.
     await refuseOtherCluster(read, config, stack, runnerOf(given) === undefined ? logWarning : () => undefined);
     return config;
@@ -65,6 +74,14 @@ async function recordOfNewStack(stack: string, config: StackConfig): Promise<Clu
     const read: ReadApiPath = (at) => readPath(kubectl, at);
     const policy = `/apis/networking.k8s.io/v1/namespaces/${namespaces.apps}/networkpolicies/${marked}`;
     const live = await read<{ readonly metadata: Metadata }>(policy);
+    const other = siblingIn(live?.metadata.labels, { stack, owner: config.owner });
+    // quorum's own commands have checked the namespaces.
+    if (
+      other !== undefined &&
+      runnerOf(pulumi.runtime.allConfig()) === undefined &&
+      process.env[checkedVariable] === undefined
+    )
+      throw new MissingRecord(siblingMessage(stack, other, namespaces));
     if (live?.metadata.annotations?.[recordedBy] !== undefined)
       throw new MissingRecord(
         `${name} is missing, but the stack was planned by it; restore it from Git, or write it again: ${inspect(stack)}`,

@@ -3,7 +3,7 @@ import type { ObjectChange } from "../../../src/engine/planner/changes.ts";
 import { annotationsFor } from "../../../src/engine/pulumi-cli/annotate-run.ts";
 import { pulumiWriter, resumeAutoscaled } from "../../../src/engine/pulumi-cli/pulumi-writer.ts";
 import { withRecreated } from "../../../src/engine/pulumi-cli/recreated-objects.ts";
-import { findUnwritten } from "../../../src/engine/pulumi-cli/unwritten-workloads.ts";
+import { findUnwritten } from "../../../src/engine/pulumi-cli/unwritten-objects.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { unknown } from "../../../src/engine/runtime/registration.ts";
 import { desired, object } from "../../support/engine-objects.ts";
@@ -84,7 +84,8 @@ test.each([
 ])("$count workloads are unwritten if $built is built and $running runs", async ({ built, running, count }) => {
   const fields = [{ path: "spec.template.spec.containers[0].image", from: "shop@1", to: unknown, secret: false }];
   const { kubectl } = open(web(running));
-  expect(await findUnwritten(kubectl, [changeOf(web("shop@1"), { fields })], [built])).toHaveLength(count);
+  const { unchanged } = await findUnwritten(kubectl, [changeOf(web("shop@1"), { fields })], [built], false);
+  expect(unchanged).toHaveLength(count);
 });
 
 test("an object that Pulumi had deleted returns to the state with its component", async () => {

@@ -10,6 +10,7 @@ import { chooseSecrets } from "../../secrets/checkout-secrets.ts";
 import { recoverSecrets } from "../../secrets/recover-secrets.ts";
 import { chooseCluster } from "../../stack/choose-cluster.ts";
 import { openEngine, usesPulumi } from "../../stack/open-engine.ts";
+import { findFormerName, moveClusterRecord } from "../../stack/renamed-stack.ts";
 import { refuseTakenNamespaces } from "../../stack/taken-namespaces.ts";
 import { protectTenants, requireOffer } from "../../tenants/guard-tenants.ts";
 import { refuseSharedBackups } from "../../tenants/shared-backups.ts";
@@ -84,6 +85,8 @@ async function open(given: DeployRun, deployment: Deployment): Promise<DeployRun
     // A stack without an owner has no release.
     ...(app.from === "release" ? [] : [ensureOwner]),
     selectEngine,
+    findFormerName,
+    moveClusterRecord,
     omitKnownAdvice,
   ]);
 }

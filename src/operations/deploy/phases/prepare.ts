@@ -5,6 +5,7 @@ import { readHistory } from "../../releases/read-history.ts";
 import { awaitEarlierMigrations } from "../../stack/earlier-migrations.ts";
 import { openStackCluster } from "../../stack/open-cluster.ts";
 import { openSession, usesPulumi } from "../../stack/open-engine.ts";
+import { moveReleases } from "../../stack/renamed-stack.ts";
 import { violatesPolicy } from "../check-plan.ts";
 import type { CheckedRun, Deployment, PreparedRun } from "../deployment.ts";
 import { buildBeforeHosts, copyPromotedImages, mirrorImages } from "../prepare-images.ts";
@@ -42,6 +43,7 @@ export async function prepare(
   // Pulumi's write may have yet to create or repair the cluster.
   const hasCluster = usesPulumi(run) ? plan.cluster !== undefined : plan.objects.length > 0;
   if (hasCluster && !(await lock.take(run, true, name))) return undefined;
+  if (hasCluster) await moveReleases(run);
   const locked = {
     ...run,
     plan,

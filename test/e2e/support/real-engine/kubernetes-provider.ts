@@ -1,11 +1,13 @@
 import { runtime } from "@pulumi/pulumi";
 import type { Provider } from "@pulumi/pulumi/provider/provider.js";
+import messages from "@pulumi/pulumi/proto/provider_pb.js";
 import server from "@pulumi/pulumi/provider/server.js";
 import { binaryPath } from "../../../../src/local/toolchain/programs.ts";
-import { isMapping, mapValues } from "../../../../src/plan/util/index.ts";
+import { isMapping, mapValues, present } from "../../../../src/plan/util/index.ts";
 import { runProcess } from "../../../../src/system/process.ts";
 import { decode } from "../../../../src/engine/runtime/wire-format.ts";
 import { transferFields } from "../../../../src/engine/inventory/adopt.ts";
+import { specOf } from "../../../../src/engine/kubernetes/live-fields.ts";
 import { managersOf } from "../../../../src/engine/kubernetes/managed-fields.ts";
 import type { KubeObject } from "../../../../src/engine/runtime/objects.ts";
 import { diff } from "./kubernetes-diff.ts";
@@ -37,11 +39,24 @@ function which({ apiVersion, kind, metadata: { namespace, name } }: KubeObject):
   return [resource, name, ...(namespace === undefined ? [] : ["--namespace", namespace])];
 }
 
+/** With `STAND_IN_AWAITS_JOBS`, it waits as the real provider does, which is when a killed run leaves a Job that its state lacks. */
+async function awaitJob(job: KubeObject): Promise<void> {
+  if (process.env["STAND_IN_AWAITS_JOBS"] === "1" && specOf(job).suspend !== true)
+    await kubectl(["wait", ...which(job), "--for=condition=Complete", "--timeout=300s"]);
+}
+
 async function apply(properties: Properties): Promise<{ id: string; outs: Properties }> {
   const object = plain(properties);
   const flags = ["--server-side", "--force-conflicts", `--field-manager=${manager}`, "--validate=false"];
-  await kubectl(["apply", ...flags, "--filename", "-"], JSON.stringify(object));
-  return { id: idOf(object), outs: properties };
+  const applied = await kubectl(["apply", ...flags, "--filename", "-", "--output", "json"], JSON.stringify(object));
+  if (object.kind === "Job") await awaitJob(object);
+  const { generation, resourceVersion } = (JSON.parse(applied) as KubeObject).metadata;
+  const { metadata } = properties;
+  const isPlain = isMapping(metadata) && !(runtime.specialSigKey in metadata);
+  return {
+    id: idOf(object),
+    outs: { ...properties, ...(isPlain && { metadata: { ...metadata, ...present({ generation, resourceVersion }) } }) },
+  };
 }
 
 async function readLive(properties: Properties): Promise<unknown> {
@@ -72,11 +87,21 @@ function refreshed(applied: unknown, live: unknown): unknown {
   return mapValues(applied, (value, key) => refreshed(value, live[key]));
 }
 
+let upserts = process.env["PULUMI_K8S_UPSERT_EXISTING_OBJECTS"] === "true";
+// The SDK's server gives a provider no configuration.
+const { ConfigureRequest } = messages;
+const deserialize = ConfigureRequest.deserializeBinary.bind(ConfigureRequest);
+ConfigureRequest.deserializeBinary = (bytes) => {
+  const request = deserialize(bytes);
+  upserts ||= request.getVariablesMap().get("kubernetes:config:upsertExistingObjects") === "true";
+  return request;
+};
+
 const provider: Provider = {
   version: "4.34.2",
   diff: (_id, _urn, olds: Properties, news: Properties) => Promise.resolve(diff(plain(olds), plain(news))),
   create: async (_urn, inputs: Properties) => {
-    if (process.env["PULUMI_K8S_UPSERT_EXISTING_OBJECTS"] !== "true" && (await readLive(inputs)) !== undefined)
+    if (!upserts && (await readLive(inputs)) !== undefined)
       throw new Error(`${plain(inputs).kind} "${idOf(plain(inputs))}" already exists`);
     return apply(inputs);
   },

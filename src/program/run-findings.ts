@@ -1,0 +1,62 @@
+import * as pulumi from "@pulumi/pulumi";
+import { change } from "../../components/platform/managed-labels.ts";
+import type { Metadata } from "../plan/cluster/index.ts";
+import { parseJson } from "../plan/util/index.ts";
+import { withClaimOrder } from "../plan/workloads/index.ts";
+
+/** An annotation whose new value makes Pulumi apply an object again, although its state shows no change. */
+export const reappliedAnnotation = "quorum.dev/reapplied";
+
+/** What quorum has seen in the cluster, and Pulumi's run must respect. Objects are named as `KIND/NAME`. */
+export interface RunFindings {
+  /** They tell the provider to write an object, or not to wait for it. */
+  readonly annotations?: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  /** The names of the claim templates of running StatefulSets, if the program has them in another order. */
+  readonly claimOrders?: Readonly<Record<string, readonly string[]>>;
+  /** Whether objects of the stack exist that Pulumi's state lacks, which the provider would refuse to create. @default false */
+  readonly adopts?: boolean;
+}
+
+/** The variable in which quorum's commands pass the findings as JSON. Under Pulumi's own commands, the supervisor has them. */
+export const findingsVariable = "QUORUM_RUN_FINDINGS";
+
+export const givenFindings = (): RunFindings =>
+  parseJson(process.env[findingsVariable] ?? "{}", findingsVariable) as RunFindings;
+
+interface ObjectProps {
+  readonly kind?: string;
+  readonly metadata?: pulumi.Input<Metadata>;
+  readonly spec?: pulumi.Input<{ readonly volumeClaimTemplates?: { readonly metadata?: Metadata }[] }>;
+}
+
+export function annotateForRun({ annotations: all = {} }: RunFindings): pulumi.ResourceTransformation {
+  const kinds = new Set(Object.keys(all).map((key) => key.split("/")[0]));
+  return ({ type, props, opts }) => {
+    const { kind = "", metadata } = props as ObjectProps;
+    if (!type.startsWith("kubernetes:") || !kinds.has(kind) || metadata === undefined) return undefined;
+    const annotated = change(metadata, (known) => {
+      const added = all[`${kind}/${known.name}`];
+      if (added === undefined) return known;
+      return { ...known, annotations: change(known.annotations ?? {}, (given) => ({ ...given, ...added })) };
+    });
+    return { props: { ...props, metadata: annotated }, opts };
+  };
+}
+
+export function keepClaimOrders({ claimOrders = {} }: RunFindings): pulumi.ResourceTransformation {
+  return ({ type, props, opts }) => {
+    const { metadata, spec } = props as ObjectProps;
+    if (type !== "kubernetes:apps/v1:StatefulSet" || Object.keys(claimOrders).length === 0 || spec === undefined)
+      return undefined;
+    const name = pulumi.output(metadata).apply((known) => `StatefulSet/${known?.name ?? ""}`);
+    const ordered = change(spec, ({ volumeClaimTemplates: templates, ...rest }) => ({
+      ...rest,
+      ...(templates && {
+        volumeClaimTemplates: pulumi
+          .all([templates, name])
+          .apply(([known, key]) => withClaimOrder(known, claimOrders[key] ?? [])),
+      }),
+    }));
+    return { props: { ...props, spec: ordered }, opts };
+  };
+}
