@@ -39,7 +39,7 @@ const secrets = "src/operations/secrets/ src/cli/commands/secret";
 const passwords = "src/operations/{deploy/change-passwords,backup/stored-passwords,secrets/password-clients}";
 
 const pulumiCli = "src/engine/pulumi-cli/ src/local/toolchain/pulumi";
-const plainPulumi = "src/program/{supervisor,plain-pulumi,ignored-job-fields}";
+const plainPulumi = "src/program/{supervisor,plain-pulumi,ignored-job-fields,run-findings,skipped-migrations}";
 const gitOps = "src/operations/gitops/ src/plan/delivery/ src/cli/commands/{handover,render}";
 const workflows = ".github/{workflows/reusable-,actions/} src/cli/{ci/,init/workflows}";
 const compatibility = "components/compat/ src/config/{aliases,schema/editions}";
@@ -101,6 +101,7 @@ const table: Readonly<Record<string, string>> = {
   "deployment/environments": `${workflows} src/cli/environments/ src/operations/previews/ src/program/merge-bases`,
   "deployment/failed-jobs": `${jobs} src/program/ignored-job-fields`,
   "deployment/gitops": `${gitOps} src/local/toolchain/kustomize`,
+  "deployment/killed-pulumi": `${pulumiCli} ${plainPulumi}`,
   "deployment/kubeconfigs":
     "src/system/{api-address,port-forward,proxy} src/system/kube-api/{direct-connection,kubeconfig,login,proxy-connection,web-socket}",
   "deployment/one-deployment": `${pulumiCli} ${plainPulumi} src/engine/planner/ policy/`,

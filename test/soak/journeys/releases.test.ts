@@ -4,6 +4,7 @@ import { OnLocalCluster } from "../support/journey/on-local-cluster.ts";
 import { directSteps } from "../support/releases/direct.ts";
 import { migrationSteps } from "../support/releases/migrations.ts";
 import { moveToPulumi, newPulumiStack } from "../support/releases/pulumi.ts";
+import { pulumiCommandSteps } from "../support/releases/pulumi-commands.ts";
 import { moreKeys, releaseSteps, ways } from "../support/releases/releases.ts";
 import { sequenceStep } from "../support/releases/sequences.ts";
 
@@ -20,6 +21,7 @@ journey("releases", fixture, (step) => {
     moveToPulumi(step, fixture);
     releaseSteps(step, fixture, ways.plain);
     migrationSteps(step, fixture, ways.plain);
+    pulumiCommandSteps(step, fixture);
     newPulumiStack(step, fixture);
     sequenceStep(step, fixture, "plain");
   });

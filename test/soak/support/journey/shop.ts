@@ -28,6 +28,7 @@ interface Snapshot {
 
 /** A command that runs beside the test. */
 export interface Running {
+  readonly pid: () => number;
   readonly output: () => string;
   /** Waits for a condition. @throws if the command ends first */
   readonly until: (holds: () => unknown) => Promise<void>;
@@ -148,8 +149,9 @@ export class Shop extends SmallShop {
         console.log(`$ ${command}\n${output()}`);
         rmSync(`${file}.pid`);
       });
+    const pid = (): number => Number(readFileSync(`${file}.pid`, "utf8"));
     const signal: Running["signal"] = async (name) => {
-      if (!hasEnded) process.kill(-Number(readFileSync(`${file}.pid`, "utf8")), `SIG${name}`);
+      if (!hasEnded) process.kill(-pid(), `SIG${name}`);
       return ended;
     };
     onTestFinished(async () => void (await signal("INT")));
@@ -157,7 +159,7 @@ export class Shop extends SmallShop {
       await vi.waitUntil(async () => hasEnded || Boolean(await holds()), { timeout: 300_000, interval: 200 });
       expect(hasEnded, `${command} has ended:\n${output()}`).toBe(false);
     };
-    return { output, until, signal, ended };
+    return { pid, output, until, signal, ended };
   }
 }
 

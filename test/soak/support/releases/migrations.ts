@@ -27,11 +27,10 @@ export function migrationSteps(step: Step, { shop, site }: OnLocalCluster, { nam
     const failed = await uids();
     await shop.exits(failure, up);
     expect([await images(), await uids()]).toEqual([before, failed]);
-    if (name === "direct") return;
-    // A plain `pulumi up` records that repetition as unfinished, so no release serves by name until the next one.
-    await shop.release("plain corrected");
-    await shop.shown(up);
-    site.expectRelease("plain corrected");
+    // Under Pulumi's own command, the result is recorded after that has ended.
+    await expect
+      .poll(async () => (await shop.history())[0]?.result, { timeout: 60_000, interval: 1000 })
+      .toBe("failed");
   });
 
   step(`${name}: a migration outlasts its interrupted deployment, and the next one waits for it`, async () => {

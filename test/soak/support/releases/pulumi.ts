@@ -3,14 +3,14 @@ import { parse, stringify } from "yaml";
 import type { Step } from "../journey/journey.ts";
 import type { OnLocalCluster } from "../journey/on-local-cluster.ts";
 import { databasePassword, paymentKey, secretKeys } from "../journey/shop.ts";
-import { apiService } from "./releases.ts";
+import { apiService, uidsOf } from "./releases.ts";
 
 interface Preview {
   readonly changeSummary: Readonly<Record<string, number>>;
 }
 
 export function moveToPulumi(step: Step, fixture: OnLocalCluster): void {
-  const { shop, site } = fixture;
+  const { shop } = fixture;
   const variables = () => shop.kubectl("get deployment/api -o 'jsonpath={..env[*].name}'");
 
   step("the running stack moves into a backend, where a variable of the direct engine can be dropped", async () => {
@@ -26,13 +26,13 @@ export function moveToPulumi(step: Step, fixture: OnLocalCluster): void {
       const value = key.endsWith("PAYMENT_KEY") ? payment : databasePassword;
       await shop.typed(`pulumi config set --secret --path quorum:${key} ${value}`);
     }
-    // With the same code, the move fails: it does not import the migration's Job, whose variables Pulumi has in another order.
-    await shop.release("moved");
-    site.expectRelease("moved");
+    await shop.commit();
+    const before = await uidsOf(shop, "jobs,pods -l app!=billing");
     expect(await shop.json("up --engine cli")).toMatchObject({
       engine: "cli",
       outputs: { controlPlane: { mode: "existing" }, urls: { web: "http://127.0.0.1:8080" } },
     });
+    expect(await uidsOf(shop, "jobs,pods -l app!=billing")).toBe(before);
     expect(await shop.typed("npx quorum output controlPlane.mode")).toBe("existing\n");
     expect(await variables()).toContain("REMOVED");
     await shop.shown("pulumi preview --expect-no-changes");

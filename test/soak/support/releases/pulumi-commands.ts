@@ -1,0 +1,104 @@
+import { expect } from "vitest";
+import { blockWith } from "../../../support/code-blocks.ts";
+import type { Step } from "../journey/journey.ts";
+import type { OnLocalCluster } from "../journey/on-local-cluster.ts";
+import { advisedIn, secretKeys } from "../journey/shop.ts";
+import { uidsOf, ways } from "./releases.ts";
+
+const ofGuide = (part: string): string => blockWith("docs/guides/pulumi-commands.md", part, ["sh"]);
+const { up } = ways.plain;
+
+/** The commands of docs/guides/pulumi-commands.md. */
+export function pulumiCommandSteps(step: Step, { shop, site }: OnLocalCluster): void {
+  const urnOf = async (name: string): Promise<string> =>
+    new RegExp(`urn:pulumi:\\S+::${name}$`, "m").exec(await shop.typed("pulumi stack --show-urns"))?.[0] ??
+    expect.fail(name);
+
+  step(
+    "the guide: a pull request is previewed with and without the cluster, and its saved plan is deployed",
+    async () => {
+      await shop.release("planned", "CREATE TABLE planned ()");
+      expect(await shop.shown(ofGuide("--diff"))).toMatch(/web-deployment/);
+      shop.write({ "../empty": "" });
+      const offline = `export KUBECONFIG=$PWD/../empty; ${ofGuide("--diff")}`;
+      expect(await shop.shown(offline)).toMatch(/the cluster cannot be read/);
+      const mandatory = { policy: { enforcement: "mandatory" } };
+      expect(await shop.withKeys(mandatory, () => shop.exits(1, offline))).toMatch(/backups/);
+      await shop.exits(1, `export KUBECONFIG=$PWD/../empty; ${up}`);
+
+      await shop.shown(`${ofGuide("--save-plan")}rm plan.json`);
+      site.expectRelease("planned");
+      expect(await shop.sql("SELECT count(*) FROM planned")).toBe("0");
+      expect(await shop.shown(ofGuide("stack output"))).toMatch(
+        /"web": ?"http:[^]*"dashboards": ?"kubectl .* port-forward/,
+      );
+    },
+  );
+
+  step("the guide: a manual change is reverted, and no release is deployed without an object", async () => {
+    await shop.kubectl("scale deployment api --replicas 2");
+    await shop.kubectl("delete networkpolicy default-deny");
+    const preview = await shop.exits(1, "pulumi preview --expect-no-changes");
+    expect(preview).toMatch(/Deployment \S*api was changed outside Pulumi \(spec.replicas\)/);
+    expect(preview).toMatch(/NetworkPolicy \S*default-deny was deleted outside Pulumi/);
+    await shop.release("without a policy");
+    const output = await shop.shown(ofGuide("--yes\n"));
+    site.expectRelease("without a policy");
+    expect((await shop.history())[0]?.result).toBe("partial");
+    expect(await shop.kubectl("get deployment api -o 'jsonpath={.spec.replicas}'")).toBe("1");
+    await shop.shown(advisedIn(output, "up"));
+    await shop.kubectl("get networkpolicy default-deny");
+    expect((await shop.history())[0]?.result).toBe("deployed");
+    expect(await shop.shown("pulumi preview --expect-no-changes")).not.toContain("outside Pulumi");
+  });
+
+  step("the guide: --target does not leave out a migration unannounced", async () => {
+    await shop.release("targeted", "CREATE TABLE targeted ()");
+    const targets = `--target '${await urnOf("web-image")}' --target '${await urnOf("web-deployment")}'`;
+    expect(await shop.shown(`pulumi preview ${targets}`)).toContain("leaves out the migration migrate");
+    expect(await shop.shown(`${up} ${targets}`)).toContain("the migration migrate has not run");
+    expect((await shop.history())[0]?.result).toBe("partial");
+    expect(await shop.shown(up)).not.toContain("migration migrate");
+    site.expectRelease("targeted");
+    expect([await shop.sql("SELECT count(*) FROM targeted"), (await shop.history())[0]?.result]).toEqual([
+      "0",
+      "deployed",
+    ]);
+  });
+
+  step(
+    "the guide: a second environment is deployed, renamed and removed, and its copy gets other namespaces",
+    async () => {
+      const inStaging = (stack: string) => `--stack ${stack}`;
+      const uids = () => uidsOf(shop, "deployments,pvc -n shop-staging");
+      await shop.shown(ofGuide("quorum new"));
+      shop.edit({ monitoring: { prometheus: { enabled: false } }, "services/web/expose": null }, "staging");
+      for (const key of secretKeys)
+        await shop.typed(`pulumi config set --secret --path quorum:${key} of-staging --stack staging`);
+      await shop.commit();
+      await shop.shown(`${up} ${inStaging("staging")}`);
+      await shop.commit();
+      const before = await uids();
+
+      await shop.typed("pulumi stack init copy --no-select; pulumi config cp --stack staging --dest copy");
+      const copied = await shop.exits(1, "pulumi preview --stack copy");
+      await shop.shown(/pulumi config set-all .*/.exec(copied)?.[0] ?? expect.fail(copied));
+      await shop.shown("pulumi preview --stack copy; pulumi stack rm copy --yes");
+
+      await shop.typed("pulumi stack rename stage --stack staging");
+      await shop.shown(advisedIn(await shop.exits(1, "pulumi preview --stack stage"), "up"));
+      await shop.shown("pulumi preview --stack stage --expect-no-changes");
+      expect([await uids(), (await shop.history(inStaging("stage"))).at(-1)?.number]).toEqual([before, 1]);
+      expect(await shop.kubectl("get configmaps -n quorum-system -o name")).not.toContain("staging");
+
+      await shop.shown(ofGuide("destroy").replace("staging", "stage"));
+      expect(await shop.kubectl("get deployments,pvc -n shop-staging -o name")).toMatch(
+        /^(persistentvolumeclaim\/.*\n)+$/,
+      );
+      await shop.shown(
+        "npx quorum down --delete-data --yes --stack stage; pulumi stack rm stage --yes; rm cluster.stage.yaml",
+      );
+      await shop.commit();
+    },
+  );
+}
