@@ -5,6 +5,7 @@ import { type BalancedService, balancerAddress } from "./cluster/balancer-addres
 import { readPath, type StackCluster, withCluster } from "./cluster/cluster-reads.ts";
 import type { StackContext } from "./context.ts";
 import type { OutputMap, StackOutputs } from "./deploy-types.ts";
+import { isPulumiEngine } from "./supervisor.ts";
 
 /** The Services that the program creates. */
 export class CreatedServices {
@@ -59,7 +60,7 @@ function balancedUrl(
   }: AccessPoint & { balanced: NonNullable<AccessPoint["balanced"]> },
   created: pulumi.Output<unknown>,
 ): pulumi.Output<string | undefined> {
-  if (config.offline) return pulumi.output(undefined);
+  if (config.offline) return pulumi.output(isPulumiEngine() ? unknown : undefined);
   const path = `/api/v1/namespaces/${namespace}/services/${service}`;
   return pulumi.all([access.kubeconfig, access.context, created]).apply(async ([kubeconfig, context]) => {
     const cluster: StackCluster = { kubeconfig, context };

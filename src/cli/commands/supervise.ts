@@ -3,6 +3,7 @@ import { kubeconfigPath, stackAccess } from "../../engine/kubernetes/cluster-acc
 import { runningDeployer, type RunningProgram } from "../../engine/pulumi-cli/running-program.ts";
 import { readStackState, UnreadState } from "../../program/project/stack-state.ts";
 import { isOffline } from "../../config/offline.ts";
+import { findingsInState } from "../../engine/pulumi-cli/annotate-run.ts";
 import type { Session } from "../../engine/session/session.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { RunningStack } from "../../engine/stack-file/running-stack.ts";
@@ -49,7 +50,7 @@ export async function superviseCommand(argv: string[]): Promise<number> {
         return await superviseRun(run, request, channel).then(() => 0);
       // All checks are repeated after the host steps, so before them only a refusal is printed.
       await checkWithoutCluster(precedesHosts ? { ...run, log: nothing } : run, request);
-      send({ passed: {} });
+      send({ passed: precedesHosts ? {} : findingsInState(readState(request.config)) });
       if (!precedesHosts) return 0;
     }
   } catch (error) {

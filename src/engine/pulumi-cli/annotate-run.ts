@@ -1,4 +1,4 @@
-import { present } from "../../plan/util/index.ts";
+import { present, valueAt } from "../../plan/util/index.ts";
 import { reappliedAnnotation, type RunFindings } from "../../program/run-findings.ts";
 import { managersOf } from "../kubernetes/managed-fields.ts";
 import { annotationsOf, servingKinds } from "../kubernetes/live-fields.ts";
@@ -6,6 +6,7 @@ import { readinessOf } from "../kubernetes/readiness.ts";
 import type { ObjectChange } from "../planner/changes.ts";
 import { claimOrderOf } from "../planner/claim-order.ts";
 import type { KubeObject } from "../runtime/objects.ts";
+import { parseState } from "./pulumi-state.ts";
 import { rollbackManager } from "./pulumi-writer.ts";
 import { unknown } from "../runtime/registration.ts";
 
@@ -30,6 +31,28 @@ export function findingsFor(
   return {
     annotations: annotationsFor(changes, isUp, isStale),
     claimOrders: Object.fromEntries(reordered.map(({ object }) => [nameOf(object), claimOrderOf(object)])),
+  };
+}
+
+/** For a run that cannot compare the objects: the findings of the last one, without which each would be shown as a change. */
+export function findingsInState(exported: string | undefined): RunFindings {
+  const written = parseState(exported ?? "{}").resources.flatMap(({ type, inputs }) =>
+    type.startsWith("kubernetes:") && typeof valueAt(inputs, ["metadata", "name"]) === "string"
+      ? (inputs as KubeObject)
+      : [],
+  );
+  const ofRun = (object: KubeObject) => {
+    const { [reappliedAnnotation]: reapplied, [skipAwaitAnnotation]: skip } = annotationsOf(object);
+    return present({
+      [reappliedAnnotation]: reapplied,
+      [skipAwaitAnnotation]: servingKinds.has(object.kind) ? skip : undefined,
+    });
+  };
+  const annotated = written.filter((object) => Object.keys(ofRun(object)).length > 0);
+  const sets = written.filter((object) => claimOrderOf(object).length > 1);
+  return {
+    annotations: Object.fromEntries(annotated.map((object) => [nameOf(object), ofRun(object)])),
+    claimOrders: Object.fromEntries(sets.map((set) => [nameOf(set), claimOrderOf(set)])),
   };
 }
 

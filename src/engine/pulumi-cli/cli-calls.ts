@@ -6,13 +6,19 @@ import type { PulumiPlan } from "./pulumi-plan.ts";
 import { expectSuccess, type OnStack, type PulumiSettings } from "./pulumi-stack.ts";
 import { type PulumiState, withClusterAccess } from "./pulumi-state.ts";
 import { findingsVariable } from "../../program/run-findings.ts";
-import { findingsFor } from "./annotate-run.ts";
+import { findingsFor, findingsInState } from "./annotate-run.ts";
 
 export const show = async (onStack: OnStack, args: readonly string[]): Promise<void> =>
   expectSuccess(args[0] ?? "", await onStack(args, { inherit: true }));
 
-export function annotating(cli: OnStack, { cluster }: PulumiPlan, isUp: boolean): OnStack {
-  const findings = JSON.stringify(findingsFor(cluster?.plan.changes ?? [], isUp));
+export function annotating(
+  cli: OnStack,
+  { cluster, exported }: PulumiPlan & { readonly exported?: string },
+  isUp: boolean,
+): OnStack {
+  const findings = JSON.stringify(
+    cluster === undefined && !isUp ? findingsInState(exported) : findingsFor(cluster?.plan.changes ?? [], isUp),
+  );
   return (args, options) => cli(args, { ...options, env: { ...options?.env, [findingsVariable]: findings } });
 }
 

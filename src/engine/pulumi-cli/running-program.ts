@@ -12,7 +12,7 @@ import type { Session } from "../session/session.ts";
 import { type PulumiPlan, compareForPulumi, findWorkloads, planPulumiRun, type PulumiRun } from "./pulumi-plan.ts";
 import { reportChecks, supervise } from "./supervise.ts";
 import type { RunFindings } from "../../program/run-findings.ts";
-import { findingsFor, nameOf } from "./annotate-run.ts";
+import { findingsFor, findingsInState, nameOf } from "./annotate-run.ts";
 import { findUnwritten } from "./unwritten-objects.ts";
 import { describeDrift, driftedObjects } from "./state-objects.ts";
 import { adoptionLine, deleteAbandonedRuns, describeUnrecorded, mayAdopt } from "./unrecorded-objects.ts";
@@ -52,7 +52,7 @@ function reportFindings(
   const { log, config } = session;
   const { cluster, unrecorded = [] } = plan;
   warnAboutReruns(session, plan);
-  if (cluster === undefined) return {};
+  if (cluster === undefined) return isUp ? {} : findingsInState(state);
   const isAllStale = isUnproven || cluster.inventory !== undefined;
   const reverts = isAllStale || defaultsOfValues(config.values).revertsUnderPulumi;
   const drifted = state === undefined ? [] : driftedObjects(state, cluster.plan);

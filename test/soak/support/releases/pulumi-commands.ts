@@ -17,17 +17,21 @@ export function pulumiCommandSteps(step: Step, { shop, site }: OnLocalCluster): 
   step(
     "the guide: a pull request is previewed with and without the cluster, and its saved plan is deployed",
     async () => {
-      await shop.release("planned", "CREATE TABLE planned ()");
-      expect(await shop.shown(ofGuide("--diff"))).toMatch(/web-deployment/);
+      // As in CI, KUBECONFIG has the cluster.
+      shop.edit({ "controlPlane/kubeconfig": undefined });
+      await shop.shown(up);
       shop.write({ "../empty": "" });
       const offline = `export KUBECONFIG=$PWD/../empty; ${ofGuide("--diff")}`;
-      expect(await shop.shown(offline)).toMatch(/the cluster cannot be read/);
+      expect(await shop.shown(`${offline.trim()} --expect-no-changes`)).toMatch(/the cluster cannot be read/);
+      const text = `planned at ${Date.now()}`;
+      await shop.release(text, "CREATE TABLE IF NOT EXISTS planned ()");
+      for (const lines of [ofGuide("--diff"), offline]) expect(await shop.shown(lines)).toMatch(/web-deployment/);
       const mandatory = { policy: { enforcement: "mandatory" } };
       expect(await shop.withKeys(mandatory, () => shop.exits(1, offline))).toMatch(/backups/);
       await shop.exits(1, `export KUBECONFIG=$PWD/../empty; ${up}`);
 
       await shop.shown(`${ofGuide("--save-plan")}rm plan.json`);
-      site.expectRelease("planned");
+      site.expectRelease(text);
       expect(await shop.sql("SELECT count(*) FROM planned")).toBe("0");
       expect(await shop.shown(ofGuide("stack output"))).toMatch(
         /"web": ?"http:[^]*"dashboards": ?"kubectl .* port-forward/,
@@ -37,8 +41,8 @@ export function pulumiCommandSteps(step: Step, { shop, site }: OnLocalCluster): 
 
   step("the guide: a manual change is reverted, and no release is deployed without an object", async () => {
     await shop.kubectl("scale deployment api --replicas 2");
-    await shop.kubectl("delete networkpolicy default-deny");
-    const preview = await shop.exits(1, "pulumi preview --expect-no-changes");
+    await shop.kubectl("delete networkpolicy default-deny --ignore-not-found");
+    const preview = await shop.exits(7, "pulumi preview --expect-no-changes");
     expect(preview).toMatch(/Deployment \S*api was changed outside Pulumi \(spec.replicas\)/);
     expect(preview).toMatch(/NetworkPolicy \S*default-deny was deleted outside Pulumi/);
     await shop.release("without a policy");
