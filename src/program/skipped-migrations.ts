@@ -25,11 +25,13 @@ export async function skippedMigrations(
   const found = objects.map(async ({ metadata, resource }) => {
     if (!k8s.batch.v1.Job.isInstance(resource)) return [];
     const given = pulumi.output(metadata);
-    const [job = "", wanted, written] = await Promise.all([
-      knownValue(given.apply(({ labels }) => labels?.[jobLabel])),
+    // A lifted property is known although the name is not.
+    const [labels, wanted, written] = await Promise.all([
+      knownValue(pulumi.output(given.labels)),
       knownValue(given.name),
       knownValue(resource.metadata.name),
     ]);
+    const job = labels?.[jobLabel] ?? "";
     const { before = [] } = jobs[job] ?? {};
     // A preview knows no outputs of a Job that is to be created.
     if (before.length === 0 || written === wanted || (written === undefined && pulumi.runtime.isDryRun())) return [];
