@@ -73,14 +73,21 @@ export function pulumiCommandSteps(step: Step, { shop, site }: OnLocalCluster): 
   step(
     "the guide: a second environment is deployed, renamed and removed, and its copy gets other namespaces",
     async () => {
-      const inStaging = (stack: string) => `--stack ${stack}`;
       const uids = () => uidsOf(shop, "deployments,pvc -n shop-staging");
-      await shop.shown(ofGuide("quorum new"));
-      shop.edit({ monitoring: { prometheus: { enabled: false } }, "services/web/expose": null }, "staging");
+      await shop.shown(ofGuide("quorum new").replace("NAME", "kubernetes-admin@quorum-dev"));
+      const off = { enabled: false };
+      const monitoring = {
+        prometheus: off,
+        kubeStateMetrics: off,
+        alertmanager: off,
+        dashboards: off,
+        collector: { gateway: off },
+      };
+      shop.edit({ monitoring }, "staging");
       for (const key of secretKeys)
         await shop.typed(`pulumi config set --secret --path quorum:${key} of-staging --stack staging`);
       await shop.commit();
-      await shop.shown(`${up} ${inStaging("staging")}`);
+      await shop.shown(`${up} --stack staging`);
       await shop.commit();
       const before = await uids();
 
@@ -92,7 +99,7 @@ export function pulumiCommandSteps(step: Step, { shop, site }: OnLocalCluster): 
       await shop.typed("pulumi stack rename stage --stack staging");
       await shop.shown(advisedIn(await shop.exits(1, "pulumi preview --stack stage"), "up"));
       await shop.shown("pulumi preview --stack stage --expect-no-changes");
-      expect([await uids(), (await shop.history(inStaging("stage"))).at(-1)?.number]).toEqual([before, 1]);
+      expect([await uids(), (await shop.history("--stack stage")).at(-1)?.number]).toEqual([before, 1]);
       expect(await shop.kubectl("get configmaps -n quorum-system -o name")).not.toContain("staging");
 
       await shop.shown(ofGuide("destroy").replace("staging", "stage"));
