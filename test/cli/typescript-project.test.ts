@@ -57,6 +57,23 @@ test("render loads a program that is written for ts-node", async () => {
   expect(result.code, result.text).toBe(0);
   expect(manifests(result)).toContain("db.example.com");
   expect(manifests(result)).toContain("own-flags");
+  expect(result.text).not.toContain("tsconfig.json");
+});
+
+test.each([
+  ["loads", withValue("Host.Main")],
+  ["does not load", `import "@/alias"; ${withValue("1")}`],
+])("render prints the error of a tsconfig.json that TypeScript rejects, if the program %s", async (_, program) => {
+  const { text } = await runInClone("render --out out --stack live", {
+    ...project,
+    "tsconfig.json": '{ "compilerOptions": { "module": "commonjs", "moduleResolution": "future" } }',
+    "index.ts": imports + program,
+    "Pulumi.live.yaml": stack,
+    "cluster.live.yaml": "format: 1\n",
+  });
+  expect(text.match(/^warning: .*tsconfig.*/gm), text).toEqual([
+    expect.stringMatching(/TypeScript \S+ rejects tsconfig\.json.*TS6046: Argument for '--moduleResolution'/),
+  ]);
 });
 
 test.each([

@@ -3,6 +3,7 @@ import { createRequire } from "node:module";
 import { basename, dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { compileFunction } from "node:vm";
+import * as pulumi from "@pulumi/pulumi";
 import type TypeScript from "typescript";
 import { attempt } from "../../plan/util/index.ts";
 import { readJsonFile } from "../../system/files.ts";
@@ -17,6 +18,9 @@ interface Compilable {
 const sdkRequire = createRequire(import.meta.url);
 const { extensions } = sdkRequire as { extensions: Record<string, unknown> };
 const requireOther = (extensions[".ts"] ?? extensions[".js"]) as (module: Compilable, file: string) => void;
+
+/** Errors about the list of files, which ts-node ignores too. */
+const ignoredCodes: readonly number[] = [6059, 18002, 18003];
 
 /**
  * Lets `require` load a program's TypeScript as ts-node does under Pulumi, with the same compiler and options, but without the type check.
@@ -45,7 +49,14 @@ function compilerOptions(ts: typeof TypeScript, tsconfig: string): TypeScript.Co
   const config = (read.config ?? {}) as { readonly compilerOptions?: object };
   const defaults = { target: "es2020", module: "NodeNext" in ts.ModuleKind ? "nodenext" : "commonjs" };
   const completed = { ...config, include: [], compilerOptions: { ...defaults, ...config.compilerOptions } };
-  return ts.parseJsonConfigFileContent(completed, ts.sys, dirname(tsconfig)).options;
+  const { options, errors } = ts.parseJsonConfigFileContent(completed, ts.sys, dirname(tsconfig));
+  // Only a warning: Node may be able to load the program without the option.
+  for (const { code, messageText } of [...(read.error === undefined ? [] : [read.error]), ...errors])
+    if (!ignoredCodes.includes(code))
+      void pulumi.log.warn(
+        `TypeScript ${ts.version} rejects ${basename(tsconfig)}, so Pulumi cannot run the program: TS${code}: ${ts.flattenDiagnosticMessageText(messageText, " ")} Correct the file, or add a newer typescript to the project`,
+      );
+  return options;
 }
 
 /** Node runs a file as an ES module by its syntax alone. Such a program has a top-level `await`, or imports others with their extension. */
