@@ -1,4 +1,5 @@
 import type * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
 import { openedBy } from "../../src/plan/monitoring/index.ts";
 import {
   servesHttp,
@@ -43,6 +44,19 @@ export function serviceArgs(serviceName: string, args: WorkloadArgs): ServiceArg
       ports: withExposed([...servicePorts(args), ...(headless ? peerPorts(args) : [])], expose),
     },
   };
+}
+
+/**
+ * The address of that Service's main port. It does not wait for the Service, which waits for ready pods: two workloads could not
+ * start if each needed the other. It has no cluster domain, which differs between clusters.
+ */
+export function serviceUrl(serviceName: string, args: WorkloadArgs): pulumi.Output<string> {
+  const [main] = portsOf(args);
+  const scheme = main?.protocol === "UDP" ? "udp" : args.protocol === "tcp" ? "tcp" : "http";
+  // The name of a headless Service resolves to the pods, so nothing translates its port.
+  const port = args.headless === true ? main?.port : servicePortOf(args);
+  const suffix = scheme === "http" && port === 80 ? "" : `:${port}`;
+  return pulumi.interpolate`${scheme}://${serviceName}.${args.namespace}.svc${suffix}`;
 }
 
 /** The label by which Prometheus finds a Service. */

@@ -20,7 +20,7 @@ import { type Controller, createController } from "./controller.ts";
 import { workloadFiles } from "./workload-files.ts";
 import { podTemplate, withoutInlineSecrets } from "./pod-template.ts";
 import { createScaling } from "./scaling.ts";
-import { outsideServiceArgs, peersArgs, serviceArgs, versionServiceArgs } from "./service.ts";
+import { outsideServiceArgs, peersArgs, serviceArgs, serviceUrl, versionServiceArgs } from "./service.ts";
 import { claimedVolumes } from "./volumes.ts";
 
 export type { MountArgs, PlacementArgs, SecretArgs, TolerationArgs, VersionArgs, WorkloadArgs } from "./args.ts";
@@ -41,6 +41,7 @@ export class Workload extends pulumi.ComponentResource {
   /** Annotations of its pods that change with its files and secrets. */
   readonly fileHashes: Readonly<Record<string, pulumi.Input<string>>>;
   readonly #service: k8s.core.v1.Service | undefined;
+  readonly #url: pulumi.Output<string> | undefined;
   readonly #versions = new Map<string, readonly pulumi.Resource[]>();
 
   constructor(name: string, args: WorkloadArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -109,6 +110,7 @@ export class Workload extends pulumi.ComponentResource {
         first.find(({ version }) => version === workload.version) ?? create(workload, [...started, ...services]),
     );
     this.#service = services[0];
+    this.#url = this.#service && serviceUrl(serviceName, args);
     this.podSpec = workloads[0]?.template.spec as k8s.types.input.core.v1.PodSpec;
     this.fileHashes = { ...files.annotations, ...workloads[0]?.hashes };
     this.controllers = workloads.map(({ controller }) => controller);
@@ -144,6 +146,18 @@ export class Workload extends pulumi.ComponentResource {
     if (this.#service === undefined)
       throw new pulumi.ResourceError("this workload has no port, and so no Service; set a port", this);
     return this.#service;
+  }
+
+  /**
+   * Address of its main port from any namespace of the cluster, such as `http://shop.apps.svc:8080`. The scheme is `tcp` or `udp` with
+   * that `protocol`, and otherwise `http`, which omits port 80. It is known in a preview if the namespace is.
+   *
+   * @throws ResourceError for a workload without a port, which has no Service
+   */
+  get url(): pulumi.Output<string> {
+    if (this.#url === undefined)
+      throw new pulumi.ResourceError("this workload has no port, and so no URL; set a port", this);
+    return this.#url;
   }
 }
 

@@ -1,3 +1,4 @@
+import * as pulumi from "@pulumi/pulumi";
 import { describe, expect, it } from "vitest";
 import { Workload, type WorkloadArgs } from "../../../components/workload/workload.ts";
 import { record } from "../../support/recorder.ts";
@@ -35,6 +36,29 @@ describe("Workload", () => {
     );
     expect(recording.names()).toHaveLength(7);
     for (const one of recording.resources.slice(2)) expect(one.parent).toMatch(/quorum:workload:Workload::shop$/);
+  });
+
+  it.each<[Partial<WorkloadArgs>, string]>([
+    [{}, "http://shop.apps.svc:8080"],
+    [{ serviceName: "web", namespace: pulumi.output("other") }, "http://web.other.svc:8080"],
+    [{ servicePort: 80 }, "http://shop.apps.svc"],
+    [{ expose: { port: 9376 } }, "http://shop.apps.svc:9376"],
+    [{ expose: { port: 9376 }, servicePort: 81 }, "http://shop.apps.svc:81"],
+    [{ headless: true, servicePort: 80 }, "http://shop.apps.svc:8080"],
+    [{ protocol: "grpc" }, "http://shop.apps.svc:8080"],
+    [{ protocol: "tcp", port: 80 }, "tcp://shop.apps.svc:80"],
+    [{ protocol: "udp" }, "udp://shop.apps.svc:8080"],
+    [{ port: undefined, ports: { dns: { port: 53, protocol: "UDP" } } }, "udp://shop.apps.svc:53"],
+  ])("has its address inside the cluster, also in a preview (%#)", async (more, url) => {
+    const program = () => ({ url: new Workload("shop", { ...args, ...more }).url });
+    expect((await record(program, { preview: true })).outputs).toEqual({ url });
+  });
+
+  it("has no address without a port", async () => {
+    await record(() => {
+      const worker = new Workload("worker", { namespace: "apps", image: args.image });
+      expect(() => worker.url).toThrow("this workload has no port, and so no URL; set a port");
+    });
   });
 
   it("has the sample's Service: labels, port name, selector", async () => {
