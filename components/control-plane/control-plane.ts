@@ -4,12 +4,13 @@ import { planControlPlane } from "../../src/plan/control-plane/index.ts";
 import { hostScripts, kubeconfigStep, pipedStep } from "../../src/plan/control-plane/steps/index.ts";
 import {
   type EtcdSettings,
+  type ExtraFlags,
+  type IssuerSettings,
   kubeadmDefaults,
   type KubeadmSettings,
   type StepContext,
 } from "../../src/plan/control-plane/layout/index.ts";
-import { asRoot } from "../../src/plan/util/index.ts";
-import type { EtcdJobSettings } from "../../src/plan/control-plane/etcd-jobs/index.ts";
+import { asRoot, mapValues } from "../../src/plan/util/index.ts";
 
 /** SSH access to the hosts. */
 export interface SshArgs {
@@ -53,17 +54,33 @@ export interface ExistingControlPlaneArgs {
   readonly kubeconfig?: string | undefined;
 }
 
+/** An OIDC identity provider whose tokens the API server accepts. */
+export interface IssuerArgs extends Omit<IssuerSettings, "usernameClaim" | "groupsPrefix" | "requiredClaims"> {
+  /** Claim with the user's name. @default sub */
+  readonly usernameClaim?: string | undefined;
+  /** Prefix of every group name. @default none */
+  readonly groupsPrefix?: string | undefined;
+  /** Claims that a token must have, with these values. @default none */
+  readonly requiredClaims?: Readonly<Record<string, string>> | undefined;
+}
+
 type RequiredSetting = "kubernetesVersion" | "clusterName" | "hosts";
 
 /** A cluster that kubeadm creates on the given hosts. Omitted settings have the defaults of a stack file. */
 export interface KubeadmControlPlaneArgs
-  extends Pick<KubeadmSettings, RequiredSetting>, Partial<Omit<KubeadmSettings, RequiredSetting | "etcd" | "ssh">> {
+  extends
+    Pick<KubeadmSettings, RequiredSetting>,
+    Partial<Omit<KubeadmSettings, RequiredSetting | "etcd" | "ssh" | "flags" | "issuers">> {
   /** Selects a cluster created with kubeadm. */
   readonly mode: "kubeadm";
-  /** SSH login, the same for all hosts. */
-  readonly ssh: SshArgs;
+  /** SSH login, the same for all hosts. @default root at port 22, with the keys of the SSH agent */
+  readonly ssh?: SshArgs | undefined;
+  /** Additional flags of each control-plane component, by name without dashes, which override quorum's. @default none */
+  readonly flags?: Partial<Record<"apiServer" | "controllerManager" | "scheduler" | "etcd", ExtraFlags>> | undefined;
+  /** Identity providers whose tokens the API server accepts, by name. @default none */
+  readonly issuers?: Readonly<Record<string, IssuerArgs>> | undefined;
   /** The stack's name and `quorum:owner`. Hosts that run another stack are rejected. @default only `clusterName` is compared */
-  readonly stack?: StepContext["stack"];
+  readonly stack?: { readonly name: string; readonly owner?: string | undefined } | undefined;
   /** Whether steps that have run keep their old scripts for now, so that a changed script needs no SSH. @default false */
   readonly defersChanges?: boolean | undefined;
   /** Whether scripts are sent to Bash on standard input, so that Pulumi's errors do not quote them. A change runs each step again. @default false */
@@ -72,12 +89,17 @@ export interface KubeadmControlPlaneArgs
   readonly existingKubeconfig?: string | undefined;
   /** Mirror of registry.k8s.io. @default none */
   readonly mirror?: string | undefined;
-  /** Size and layout of etcd. `backup`, `maintenance` and `drill` are ignored here: each has its own component. */
-  readonly etcd?: Partial<EtcdSettings> & EtcdJobSettings<pulumi.Input<string>>;
+  /** Size and layout of etcd. `backup`, `maintenance` and `drill` are ignored: only `deploy()` creates those jobs. */
+  readonly etcd?: Partial<EtcdSettings> & {
+    readonly backup?: unknown;
+    readonly maintenance?: unknown;
+    readonly drill?: unknown;
+  };
   /** References of the images for static pods that kubeadm does not create, by their names in data/images.yaml. */
   readonly images?: Readonly<Record<string, string>> | undefined;
 }
 
+/** The cluster, whose kind is selected by `mode`. */
 export type ControlPlaneArgs = ExistingControlPlaneArgs | KubeadmControlPlaneArgs;
 
 /** Summary of the control plane, for a stack's outputs. */
@@ -131,7 +153,7 @@ export class ControlPlane extends pulumi.ComponentResource {
       this.access = { context, ...(kubeconfig === undefined ? {} : { kubeconfig }) };
       this.summary = { mode: "existing", context };
     } else {
-      const settings = { ...kubeadmDefaults, ...args, etcd: { ...kubeadmDefaults.etcd, ...args.etcd } };
+      const settings = settingsOf(args);
       const plan = planControlPlane(settings);
       const { stack, mirror, images } = args;
       const kubeconfig = this.provision(name, args, { settings, plan, stack, mirror, images });
@@ -145,8 +167,9 @@ export class ControlPlane extends pulumi.ComponentResource {
   /** Runs the plan's steps one at a time, so that only one host changes at once. */
   private provision(name: string, args: KubeadmControlPlaneArgs, context: StepContext): pulumi.Output<string> {
     if (args.existingKubeconfig !== undefined) return pulumi.secret(args.existingKubeconfig);
+    const { ssh = {} } = args;
     const created = new Map<string, command.remote.Command>();
-    const asUser = (script: string) => ((args.ssh.user ?? "root") === "root" ? script : asRoot(script));
+    const asUser = (script: string) => ((ssh.user ?? "root") === "root" ? script : asRoot(script));
     const reached = new Set<string>();
     let last: command.remote.Command | undefined;
     for (const { name: role, host, script, update = script, input } of hostScripts(context)) {
@@ -157,7 +180,7 @@ export class ControlPlane extends pulumi.ComponentResource {
       last = new command.remote.Command(
         `${name}-${role}`,
         {
-          connection: connectionOf(args.ssh, host.sshAddress ?? host.address, args.hosts[host.name]?.hostKey, mayBoot),
+          connection: connectionOf(ssh, host.sshAddress ?? host.address, args.hosts[host.name]?.hostKey, mayBoot),
           ...(args.pipesScripts === true ? onStandardInput(scripts) : scripts),
           // Standard output contains secrets: certificates, join tokens, the kubeconfig. Progress goes to standard error.
           logging: "stderr",
@@ -168,16 +191,28 @@ export class ControlPlane extends pulumi.ComponentResource {
           parent: this,
           dependsOn: last ? [last] : [],
           additionalSecretOutputs: ["stdout", "stderr"],
-          ignoreChanges: [
-            ...ignoredChanges(args.ssh, role),
-            ...(args.defersChanges === true ? versionedInputs(args.ssh) : []),
-          ],
+          ignoreChanges: [...ignoredChanges(ssh, role), ...(args.defersChanges === true ? versionedInputs(ssh) : [])],
         },
       );
       created.set(role, last);
     }
     return outputOf(created, kubeconfigStep);
   }
+}
+
+function settingsOf(args: KubeadmControlPlaneArgs): KubeadmSettings {
+  const issuers = mapValues(args.issuers ?? {}, (issuer): IssuerSettings => {
+    const { usernameClaim = "sub", groupsPrefix = "", requiredClaims = {} } = issuer;
+    return { ...issuer, usernameClaim, groupsPrefix, requiredClaims };
+  });
+  return {
+    ...kubeadmDefaults,
+    ...args,
+    ssh: args.ssh ?? {},
+    etcd: { ...kubeadmDefaults.etcd, ...args.etcd },
+    flags: { ...kubeadmDefaults.flags, ...args.flags },
+    issuers,
+  };
 }
 
 interface Scripts {

@@ -9,10 +9,10 @@ import { contentTag, imageVariable, resolveContexts } from "./context-hash.ts";
 
 /** Nodes that load images from the local Docker, without a registry: those of kind, k3d, minikube and Docker Desktop. */
 export interface LocalNodes {
-  /** Command that loads an image into the nodes; undefined if they use Docker's own images. */
-  readonly load: ((image: string) => readonly [string, ...string[]]) | undefined;
-  /** An id of each node: a re-created node needs the image again. */
-  readonly ids: readonly string[];
+  /** Command that loads an image into the nodes. @default they use Docker's own images */
+  readonly load?: ((image: string) => readonly [string, ...string[]]) | undefined;
+  /** An id of each node: a re-created node needs the image again. @default none */
+  readonly ids?: readonly string[] | undefined;
 }
 
 /** The private registry in a stack's cluster, to which quorum pushes through the API server. */
@@ -104,7 +104,7 @@ export class AppImage extends pulumi.ComponentResource {
   }
 
   /** The tag is a hash of the content, as there is no registry to return a digest. */
-  private load(name: string, args: AppImageArgs, { load, ids }: LocalNodes): pulumi.Output<string> {
+  private load(name: string, args: AppImageArgs, { load, ids = [] }: LocalNodes): pulumi.Output<string> {
     const reference = contentReference(args);
     const image = this.build(name, reference, args, true);
     // The reference is only resolved once the image exists.

@@ -54,7 +54,7 @@ function flags(args: AlertmanagerArgs): string[] {
     // Until it has received all firing alerts, notifications would be wrong: a warning would be sent although a critical alert inhibits it.
     `--dispatch.start-delay=${resendSeconds}s`,
     // `alert test` reads whether its receiver has accepted a notification. Without a receiver, the flag would remove those metrics.
-    ...(Object.keys(args.receivers).length > 0 ? ["--enable-feature=receiver-name-in-metrics"] : []),
+    ...(Object.keys(args.receivers ?? {}).length > 0 ? ["--enable-feature=receiver-name-in-metrics"] : []),
     ...(args.tls ? [`--web.config.file=${alertmanagerFiles.folder}/${webConfigFile}`] : []),
     ...clusterFlags(args),
   ];

@@ -31,16 +31,27 @@ import { publicHash } from "../platform/shown-hash.ts";
 import { alertmanagerPod } from "./alertmanager-pod.ts";
 
 type Text = pulumi.Input<string>;
-type Only<Kind extends keyof Receiver> = NonNullable<Receiver[Kind]>;
 
 /** A receiver of alerts: exactly one of webhook, email, slack and pagerduty. */
 export interface ReceiverArgs extends Pick<Receiver, "severities" | "match"> {
   /** URL that Alertmanager's JSON is posted to, with the optional token as `Authorization: Bearer`. */
   readonly webhook?: { readonly url: Text; readonly bearerToken?: Text | undefined } | undefined;
   /** Email by the SMTP server `smarthost`, as host:port; authentication is only used with a `username`. */
-  readonly email?: (Omit<Only<"email">, "password"> & { readonly password?: Text | undefined }) | undefined;
+  readonly email?:
+    | {
+        readonly to: string;
+        readonly from: string;
+        readonly smarthost: string;
+        readonly username?: string | undefined;
+        readonly password?: Text | undefined;
+        /** Whether a relay without TLS is rejected. @default true */
+        readonly requireTls?: boolean | undefined;
+        /** CA of its certificate, in PEM format. @default the CAs of the image */
+        readonly caCertificate?: string | undefined;
+      }
+    | undefined;
   /** Slack channel, notified by an incoming webhook with the URL `apiUrl`. */
-  readonly slack?: (Omit<Only<"slack">, "apiUrl"> & { readonly apiUrl: Text }) | undefined;
+  readonly slack?: { readonly apiUrl: Text; readonly channel: string } | undefined;
   /** Integration key of a PagerDuty service, for its Events API v2. */
   readonly pagerduty?: { readonly routingKey: Text } | undefined;
 }
@@ -50,8 +61,8 @@ export interface AlertmanagerArgs extends MessageLinks {
   readonly namespace: pulumi.Input<string>;
   /** Official image of Alertmanager (docker.io/prom/alertmanager), or a copy of it. */
   readonly image: pulumi.Input<string>;
-  /** Receivers by name. */
-  readonly receivers: Readonly<Record<string, ReceiverArgs>>;
+  /** Receivers by name. @default none */
+  readonly receivers?: Readonly<Record<string, ReceiverArgs>> | undefined;
   /** Dead man's switch, which receives the Watchdog alert at each interval. @default none */
   readonly deadMansSwitch?: { readonly url: Text; readonly intervalSeconds: number } | undefined;
   /** Replicas in its cluster. @default 1 */
@@ -103,7 +114,7 @@ export class Alertmanager extends pulumi.ComponentResource {
     const metadata = partMetadata(parts.alertmanager.pods, namespace);
     const create = partFiles(name, metadata, parent);
     const files = pulumi.secret(configurationFiles(args));
-    const credentials = alertmanagerCredentials(args);
+    const credentials = alertmanagerCredentials({ ...args, receivers: args.receivers ?? {} });
     const secrets = {
       config: create.secret("config", files),
       // Separate from the generated configuration, so that users can also create this Secret manually.
@@ -143,7 +154,7 @@ function configurationFiles(args: AlertmanagerArgs): pulumi.Output<Record<string
   const messages = readFileSync(messagesFile, "utf8");
   const { groupWaitSeconds, groupIntervalSeconds, repeatHours } = { ...parts.alertmanager.defaults, ...args };
   return pulumi
-    .all([args.receivers, args.deadMansSwitch])
+    .all([args.receivers ?? {}, args.deadMansSwitch])
     .apply(([receivers, deadMansSwitch]): Record<string, string> => ({
       [alertmanagerFiles.config]: alertmanagerConfig({
         receivers,

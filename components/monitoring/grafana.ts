@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { parts, type SignInSettings } from "../../src/plan/catalog/index.ts";
+import { parts } from "../../src/plan/catalog/index.ts";
 import { contentHash } from "../../src/plan/util/index.ts";
 import {
   clientSecretFile,
@@ -17,18 +17,29 @@ import { partMetadata, partStatefulSet } from "../platform/part-pods.ts";
 import { partService } from "../platform/part-services.ts";
 import { publicHash } from "../platform/shown-hash.ts";
 import { filesByKey, grafanaPod } from "./grafana-pod.ts";
+import { type SignInArgs, signInSettings } from "./sign-in-args.ts";
 
-export interface GrafanaArgs extends Omit<GrafanaSettings, "signIn" | "folders" | "ownDatasources"> {
+/** A datasource of your own, with the fields of Grafana's provisioning files. */
+export interface DatasourceArgs extends Omit<OwnDatasource, "jsonData" | "secureJsonData"> {
+  /** Settings of its plugin. @default none */
+  readonly jsonData?: Readonly<Record<string, unknown>> | undefined;
+  /** Passwords and tokens, which are stored in a Secret. @default none */
+  readonly secureJsonData?: Readonly<Record<string, pulumi.Input<string>>> | undefined;
+}
+
+export interface GrafanaArgs extends Omit<GrafanaSettings, "signIn" | "folders" | "datasources" | "ownDatasources"> {
+  /** URLs of the datasources that quorum's dashboards use, by UID. @default none */
+  readonly datasources?: GrafanaSettings["datasources"] | undefined;
   /** The user's own datasources. @default none */
-  readonly ownDatasources?: readonly OwnDatasource<pulumi.Input<string>>[] | undefined;
+  readonly ownDatasources?: readonly DatasourceArgs[] | undefined;
   /** The namespace, as an output that waits for the Secrets `grafana-admin` and `grafana-encryption`. */
   readonly namespace: pulumi.Input<string>;
   /** Official image of Grafana (docker.io/grafana/grafana), or a copy of it. */
   readonly image: pulumi.Input<string>;
-  /** Dashboards, already checked. Changes are shown within two minutes, without a restart. */
-  readonly dashboards: readonly DashboardFile[];
+  /** Dashboards, already checked. Changes are shown within two minutes, without a restart. @default none */
+  readonly dashboards?: readonly DashboardFile[] | undefined;
   /** OpenID Connect provider whose users can sign in, and the groups of administrators. @default only the user `admin` can sign in */
-  readonly signIn?: (SignInSettings & { readonly clientSecret: pulumi.Input<string> }) | undefined;
+  readonly signIn?: SignInArgs | undefined;
   /** Size of the volume with users, settings and dashboards created by hand. An existing volume keeps its size. @default 1 */
   readonly storageGiB?: number;
   /** StorageClass of the volume. @default the cluster's default class */
@@ -54,15 +65,17 @@ export class Grafana extends pulumi.ComponentResource {
 
   constructor(name: string, args: GrafanaArgs, opts?: pulumi.ComponentResourceOptions) {
     super("quorum:monitoring:Grafana", name, {}, opts);
-    const { namespace, signIn } = args;
+    const { namespace, signIn, datasources = {} } = args;
     const metadata = partMetadata(parts.grafana.pods, namespace);
     const parent = { parent: this };
     const create = partFiles(name, metadata, parent);
-    const folders = planDashboards(args.dashboards);
-    const files = { ...grafanaFiles({ ...args, folders }), ...caFile(signIn) };
+    const folders = planDashboards(args.dashboards ?? []);
+    const ownDatasources = (args.ownDatasources ?? []).map(datasourceOf);
+    const settings = { ...args, folders, datasources, ownDatasources, signIn: signIn && signInSettings(signIn) };
+    const files = { ...grafanaFiles(settings), ...caFile(signIn) };
     const config = create.configMap("config", filesByKey(files));
     const client = signIn && create.secret("sign-in", { [clientSecretFile]: signIn.clientSecret });
-    const secrets = datasourceSecrets(args.ownDatasources ?? []);
+    const secrets = datasourceSecrets(ownDatasources);
     const passwords = create.secretUnlessEmpty("datasources", secrets);
     const dashboards = folders.map(({ folder, configMaps }) => ({
       folder,
@@ -97,7 +110,12 @@ export class Grafana extends pulumi.ComponentResource {
   }
 }
 
-function caFile(signIn: SignInSettings | undefined): Record<string, string> {
+function datasourceOf(args: DatasourceArgs): OwnDatasource<pulumi.Input<string>> {
+  const { jsonData = {}, secureJsonData = {} } = args;
+  return { ...args, jsonData, secureJsonData };
+}
+
+function caFile(signIn: SignInArgs | undefined): Record<string, string> {
   return signIn?.caCertificate === undefined ? {} : { "ca.crt": signIn.caCertificate };
 }
 

@@ -2,7 +2,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { parts, type PartTls } from "../../src/plan/catalog/index.ts";
 import { contentHash } from "../../src/plan/util/index.ts";
-import { lokiConfig, lokiData, type LokiSettings } from "../../src/plan/monitoring/logs/index.ts";
+import { lokiConfig, lokiData, type LogObjectStore, type LokiSettings } from "../../src/plan/monitoring/logs/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
 import type { ExposureArgs } from "../platform/exposure.ts";
 import { configMapVolume, partFiles } from "../platform/part-files.ts";
@@ -21,7 +21,7 @@ export interface LokiArgs extends Pick<LokiSettings, "streams"> {
   readonly retentionDays?: number;
   /** Object storage for the logs; without a key Loki uses the permissions of its ServiceAccount. @default its volume */
   readonly s3?:
-    | (NonNullable<LokiSettings["s3"]> & {
+    | (LogObjectStore & {
         readonly accessKeyId?: pulumi.Input<string> | undefined;
         readonly secretAccessKey?: pulumi.Input<string> | undefined;
       })

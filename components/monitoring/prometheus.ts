@@ -15,10 +15,8 @@ import {
   prometheusConfig,
   prometheusPort,
   type Relabelling,
-  type RemoteWrite,
   retentionSize,
   ruleFileEnding,
-  type ScrapeJob,
 } from "../../src/plan/monitoring/scrape/index.ts";
 import { planSpread, type PodHost } from "../../src/plan/services/index.ts";
 import { containerResources } from "../platform/container-resources.ts";
@@ -27,6 +25,7 @@ import { partFiles, secretVolume } from "../platform/part-files.ts";
 import { partAccount, type PartPod, partStatefulSet } from "../platform/part-pods.ts";
 import { partService, selectingService } from "../platform/part-services.ts";
 import { podBudget } from "../platform/pod-budget.ts";
+import { type RemoteWriteArgs, remoteWriteOf, type ScrapeJobArgs, scrapeJobOf } from "./scrape-args.ts";
 import { scrapeGrants } from "./scrape-grants.ts";
 import { probeScheme, tlsVolume } from "./tls-files.ts";
 
@@ -35,8 +34,8 @@ export interface PrometheusArgs {
   readonly namespace: pulumi.Input<string>;
   /** Official image of Prometheus (docker.io/prom/prometheus), or a copy of it. */
   readonly image: pulumi.Input<string>;
-  /** Scrape jobs, which also determine the RBAC permissions for service discovery. */
-  readonly jobs: readonly ScrapeJob[];
+  /** Scrape jobs, which also determine the RBAC permissions for service discovery. @default none */
+  readonly jobs?: readonly ScrapeJobArgs[] | undefined;
   /** Namespaces of the stack for service discovery, by purpose: their names in `jobs`, and as outputs. */
   readonly places?: Readonly<Record<string, { readonly name: string; readonly namespace: pulumi.Input<string> }>>;
   /** External labels of series and alerts: the cluster and the stack that they belong to. @default none */
@@ -48,8 +47,8 @@ export interface PrometheusArgs {
   /** Relabelling of alerts before they are sent, as in Prometheus' alert_relabel_configs. @default none */
   readonly alertRelabelling?: readonly Relabelling[] | undefined;
   /** Remote write endpoints for the series. @default none */
-  readonly remoteWrite?: readonly RemoteWrite[];
-  /** Passwords and tokens for jobs and remote writes, by file: `credentialFiles` creates them. @default none */
+  readonly remoteWrite?: readonly RemoteWriteArgs[];
+  /** Passwords and tokens for jobs and remote writes, by the name of their file in /etc/prometheus-credentials. @default none */
   readonly credentials?: Readonly<Record<string, pulumi.Input<string>>>;
   /** Replicas, each with its own volume and a copy of all series. @default 1 */
   readonly replicas?: number;
@@ -117,7 +116,7 @@ export class Prometheus extends pulumi.ComponentResource {
     const parent = { parent: this };
     const metadata = { name, namespace, labels: selector };
     const account = partAccount(name, metadata, parent);
-    const { jobs, places = {} } = args;
+    const { jobs, places = {} } = withDefaults(args);
     const grants = scrapeGrants(name, { jobs, places, namespace, account, labels: selector }, parent);
     const create = partFiles(name, metadata, parent);
     const config = create.configMap("config", {
@@ -163,7 +162,7 @@ export class Prometheus extends pulumi.ComponentResource {
 }
 
 function withDefaults(args: PrometheusArgs) {
-  return { ...parts.prometheus.defaults, ...args };
+  return { ...parts.prometheus.defaults, ...args, jobs: (args.jobs ?? []).map(scrapeJobOf) };
 }
 
 function configuration(args: PrometheusArgs): string {
@@ -177,7 +176,7 @@ function configuration(args: PrometheusArgs): string {
     alertRelabelling: args.alertRelabelling,
     otlp: args.otlpReceiver,
     tls: args.tls !== undefined,
-    remoteWrite: args.remoteWrite ?? [],
+    remoteWrite: (args.remoteWrite ?? []).map(remoteWriteOf),
   });
 }
 

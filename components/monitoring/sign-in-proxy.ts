@@ -8,7 +8,6 @@ import {
   proxyPaths,
   type ProxySettings,
   signInProxyConfig,
-  type SignInSettings,
   tlsDirectory,
 } from "../../src/plan/catalog/index.ts";
 import { contentHash } from "../../src/plan/util/index.ts";
@@ -17,6 +16,7 @@ import { partDeployment, partMetadata, type PartPod } from "../platform/part-pod
 import { partService } from "../platform/part-services.ts";
 import { publicHash } from "../platform/shown-hash.ts";
 import { softSpread } from "../../src/plan/objects/index.ts";
+import { type SignInArgs, signInSettings } from "./sign-in-args.ts";
 import { tlsVolume } from "./tls-files.ts";
 
 export interface SignInProxyArgs extends ProxySettings {
@@ -25,7 +25,7 @@ export interface SignInProxyArgs extends ProxySettings {
   /** Image of oauth2-proxy. */
   readonly image: pulumi.Input<string>;
   /** OpenID Connect provider for signing in, its client for this proxy, and the groups that have access. */
-  readonly signIn: SignInSettings & { readonly clientSecret: pulumi.Input<string> };
+  readonly signIn: SignInArgs;
   /** Replicas. Plain: it decides whether there is a PodDisruptionBudget. @default 1 */
   readonly replicas?: number;
   /** PriorityClass of its pods, which must exist. @default the cluster's default one */
@@ -45,7 +45,7 @@ export class SignInProxy extends pulumi.ComponentResource {
     const metadata = partMetadata({ app: name }, namespace);
     const parent = { parent: this };
     const files = {
-      "oauth2-proxy.cfg": signInProxyConfig(signIn, args),
+      "oauth2-proxy.cfg": signInProxyConfig(signInSettings(signIn), args),
       ...(signIn.caCertificate !== undefined && { "ca.crt": signIn.caCertificate }),
     };
     const config = new k8s.core.v1.ConfigMap(`${name}-config`, { metadata, data: files }, parent);

@@ -11,6 +11,12 @@ import { selectingService, servicePort } from "../platform/part-services.ts";
 import { softSpread } from "../../src/plan/objects/index.ts";
 import { tlsVolume } from "./tls-files.ts";
 
+/** The destination of a gateway's metrics, and the paths that do not count as requests. */
+export interface GatewayMetricsArgs extends Omit<MetricsStore, "healthPaths"> {
+  /** Paths of health checks, in addition to the usual ones. @default none */
+  readonly healthPaths?: readonly string[] | undefined;
+}
+
 export interface TraceGatewayArgs {
   /** Namespace of its pods, and of the backends that it exports to. */
   readonly namespace: pulumi.Input<string>;
@@ -23,7 +29,7 @@ export interface TraceGatewayArgs {
   /** Whether the stack has VictoriaLogs, which receives them too. @default false */
   readonly victoriaLogs?: boolean;
   /** How Prometheus gets OpenTelemetry metrics, and paths of health checks that are not counted. @default metrics are rejected */
-  readonly metrics?: MetricsStore | undefined;
+  readonly metrics?: GatewayMetricsArgs | undefined;
   /** Percentage of traces that are kept, 0 to 100. @default 100 */
   readonly samplePercent?: number;
   /** Regular expressions (RE2) that are redacted from traces and logs, in addition to the built-in ones. @default none */
@@ -59,7 +65,8 @@ export class TraceGateway extends pulumi.ComponentResource {
     super("quorum:monitoring:TraceGateway", resourceName, {}, opts);
     const parent = { parent: this };
     const metadata = partMetadata(pods, args.namespace);
-    const text = gatewayConfig({ ...defaults, redact: [], ...args, tls: args.tls !== undefined });
+    const metrics = args.metrics && { ...args.metrics, healthPaths: args.metrics.healthPaths ?? [] };
+    const text = gatewayConfig({ ...defaults, redact: [], ...args, metrics, tls: args.tls !== undefined });
     const config = partConfig(resourceName, metadata, text, parent);
     this.deployment = partDeployment(
       resourceName,

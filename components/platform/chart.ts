@@ -22,8 +22,10 @@ export interface ChartArgs {
   readonly namespace: string;
   /**
    * Values of the chart. Plain: they decide which objects exist. helm reads them from standard input, so they are not in any command line.
+   *
+   * @default the chart's own
    */
-  readonly values: Readonly<Record<string, unknown>>;
+  readonly values?: Readonly<Record<string, unknown>> | undefined;
   /** Kubernetes version to render the chart for, such as 1.37.2, as rendering does not connect to the cluster. @default helm's own */
   readonly kubernetesVersion?: string | undefined;
   /** API versions of the cluster besides those that helm knows, such as monitoring.coreos.com/v1. @default none */
@@ -83,7 +85,7 @@ export function renderChart(name: string, args: ChartArgs): ChartPlan {
 const planFormat = 2;
 
 function renderingKey(name: string, args: ChartArgs): string {
-  const { helm, chart, repository, version, releaseName, namespace, values, kubernetesVersion } = args;
+  const { helm, chart, repository, version, releaseName, namespace, values = {}, kubernetesVersion } = args;
   const given = [planFormat, name, helm, chart, repository, version, releaseName, namespace, values, kubernetesVersion];
   return createHash("sha256")
     .update(JSON.stringify([given, args.apiVersions]))
@@ -102,7 +104,7 @@ function helmTemplate(name: string, args: ChartArgs): string {
   ];
   try {
     return execFileSync(args.helm, ["template", args.releaseName ?? name, chart, ...flags], {
-      input: JSON.stringify(args.values),
+      input: JSON.stringify(args.values ?? {}),
       encoding: "utf8",
       stdio: ["pipe", "pipe", "pipe"],
       timeout: timeoutMilliseconds,

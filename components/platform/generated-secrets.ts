@@ -6,6 +6,7 @@ import { programText } from "../programs/program-text.ts";
 
 /** Location of a Job that writes Secrets in other namespaces. */
 export interface JobLocation {
+  /** Namespace of its pod, which must exist. */
   readonly namespace: pulumi.Input<string>;
   /** Name of its objects, and label `app` of its pods, which NetworkPolicies select. */
   readonly name: string;

@@ -9,6 +9,7 @@ import { selectingService } from "./part-services.ts";
 import { accountSubjects, grantRole } from "./rbac.ts";
 import { restrictedContainer } from "./restricted.ts";
 
+/** A Service that takes the traffic to ports of the nodes. */
 export interface HostServiceArgs {
   /** Every address at which the nodes serve the ports. */
   readonly addresses: readonly string[];

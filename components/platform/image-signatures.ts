@@ -10,8 +10,8 @@ export interface ImageSignaturesArgs {
   readonly publicKey: pulumi.Input<string>;
   /** Registry and path of the first-party images, such as registry.example.com/quorum. */
   readonly repository: string;
-  /** Registries whose images are admitted without your signature: their publishers sign with their own keys. */
-  readonly trusted: readonly string[];
+  /** Registries whose images are admitted without your signature: their publishers sign with their own keys. @default none */
+  readonly trusted?: readonly string[] | undefined;
 }
 
 /**
@@ -46,10 +46,11 @@ export class ImageSignatures extends pulumi.ComponentResource {
       authorities: [{ name: "quorum", key: { hashAlgorithm: "sha256", data: args.publicKey } }],
     });
     // An image that no policy matches would be rejected: third-party images pass here, first-party images still need the policy above.
-    policy("other", {
-      images: globs(trustedReferences(args.trusted).prefixes),
-      authorities: [{ name: "trusted-registry", static: { action: "pass" } }],
-    });
+    if (args.trusted !== undefined)
+      policy("other", {
+        images: globs(trustedReferences(args.trusted).prefixes),
+        authorities: [{ name: "trusted-registry", static: { action: "pass" } }],
+      });
     this.registerOutputs({});
   }
 }

@@ -51,7 +51,7 @@ export class IngressController extends pulumi.ComponentResource {
     const config =
       args.waitsForRoutes === true ? partConfig(name, metadata, startupRouter, { parent: this }) : undefined;
     const { tenantProxyImage: image } = args;
-    const namespaces = [...Object.values(args.served), namespace];
+    const namespaces = [...Object.values(args.served ?? {}), namespace];
     const proxy =
       image === undefined
         ? undefined

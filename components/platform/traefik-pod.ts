@@ -16,8 +16,8 @@ export interface IngressControllerArgs {
   readonly namespace: pulumi.Input<string>;
   /** Image of Traefik 3.7.6 or later: earlier ones send requests to a pod until it has ended. */
   readonly image: pulumi.Input<string>;
-  /** Namespaces, by purpose, whose Ingresses and HTTPRoutes it serves, and whose Secrets it can therefore read. */
-  readonly served: Readonly<Record<string, pulumi.Input<string>>>;
+  /** Namespaces, by purpose, whose Ingresses and HTTPRoutes it serves, and whose Secrets it can therefore read. @default only its own */
+  readonly served?: Readonly<Record<string, pulumi.Input<string>>> | undefined;
   /**
    * An image with Node 24.2 or newer, for a sidecar. With it, Traefik also serves the Ingresses of each namespace that has the label
    * `quorum.dev/routes=true` and grants it access. @default it serves no other stack
@@ -25,10 +25,10 @@ export interface IngressControllerArgs {
   readonly tenantProxyImage?: pulumi.Input<string> | undefined;
   /** Name of the IngressClass, and of the GatewayClass. A change replaces both. @default traefik */
   readonly className?: string | undefined;
-  /** Replicas. @default 2 */
+  /** Number of its pods, unless it runs on each node. @default 2 */
   readonly replicas?: number;
   /** Ports of the load balancer, which are also Traefik's ports, and the load balancer's class and address. */
-  readonly expose: ExposeArgs;
+  readonly expose: IngressExposureArgs;
   /** Addresses of the nodes, to run on each of them at the ports of the host. @default replicas behind a load balancer */
   readonly hostAddresses?: readonly string[] | undefined;
   /** With `hostAddresses`: a Service takes the place of host ports, so that a new pod can start beside the old one. @default host ports */
@@ -50,7 +50,7 @@ export interface IngressControllerArgs {
 }
 
 /** Access to the controller from outside the cluster. */
-interface ExposeArgs extends IngressPorts {
+export interface IngressExposureArgs extends IngressPorts {
   /** Class of the load balancer, where the cluster has several. @default the cluster's own */
   readonly loadBalancerClass?: string | undefined;
   /** IPv4 address to request from the load balancer. @default assigned by the load balancer */
@@ -205,7 +205,7 @@ function traefikArgs(
   ];
   // Routes get the addresses of the Service, so that a new host restarts no pod, unless it has some that are not meant for DNS.
   const published = hostService?.addresses.join() === hostAddresses?.join() ? undefined : hostAddresses;
-  const watched = pulumi.all([...Object.values(served), namespace]);
+  const watched = pulumi.all([...Object.values(served ?? {}), namespace]);
   const ingress = "--providers.kubernetesIngressNGINX";
   const gateway = "--providers.kubernetesGateway";
   return [

@@ -12,7 +12,17 @@ export type Merged<Type> = Type extends
     ? readonly Merged<Item>[]
     : { readonly [Key in keyof Type]?: Merged<Type[Key]> | null } & Directive;
 
-/** Fields of Kubernetes' PodSpec. */
+/**
+ * Fields of Kubernetes' PodSpec, which are merged over the generated ones. All are optional at any depth, `null` removes a field, and
+ * `$patch` is the directive `delete` or `replace` of `kubectl patch`.
+ *
+ * @opaque
+ */
 export type PodFields = Merged<k8s.types.input.core.v1.PodSpec>;
-/** Fields of Kubernetes' Container. */
+/**
+ * Fields of Kubernetes' Container, which are merged over the generated ones. All are optional at any depth, `null` removes a field, and
+ * `$patch` is the directive `delete` or `replace` of `kubectl patch`.
+ *
+ * @opaque
+ */
 export type ContainerFields = Merged<k8s.types.input.core.v1.Container>;

@@ -20,6 +20,7 @@ import type { ContainerFields, PodFields } from "../types/kubernetes-fields.ts";
 
 type Strings = Readonly<Record<string, pulumi.Input<string>>>;
 
+/** A taint of nodes that pods tolerate. */
 export interface TolerationArgs {
   /** Key of the taint, such as node-role.kubernetes.io/control-plane. */
   readonly key: string;
@@ -29,6 +30,7 @@ export interface TolerationArgs {
   readonly effect?: "NoSchedule" | "PreferNoSchedule" | "NoExecute" | undefined;
 }
 
+/** The nodes that pods can run on, and how they are spread. */
 export interface PlacementArgs {
   /** Labels that a node must have. @default none */
   readonly nodeSelector?: Strings;
@@ -49,6 +51,7 @@ export interface PlacementArgs {
   readonly spreadZones?: Spreading | undefined;
 }
 
+/** Secret variables and files of a container. */
 export interface SecretArgs {
   /** Secret environment variables. Values become secret if they are not. @default none */
   readonly env?: Strings;
@@ -73,7 +76,7 @@ type VersionKey =
   | "annotations"
   | "pod"
   | "container";
-type VersionProcess = { readonly [Key in VersionKey]?: WorkloadArgs[Key] | undefined };
+type VersionProcess = { readonly [Key in keyof Pick<WorkloadArgs, VersionKey>]?: WorkloadArgs[Key] | undefined };
 
 /**
  * Settings of a service that can differ in one of its versions. Its process, probes, files, directories, placement and

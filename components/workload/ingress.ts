@@ -57,10 +57,13 @@ export interface ServiceIngressArgs extends Omit<IngressSettings, "basicAuth" | 
 
 /** A Service with the same port as the main one, and its percentage of the requests. */
 export interface WeightedBackend {
+  /** Name of the Service. */
   readonly name: string;
+  /** Its share of the requests. */
   readonly weight: number;
 }
 
+/** The Gateway that an HTTPRoute attaches to. */
 export interface GatewayReference {
   /** The Gateway that the HTTPRoute attaches to. */
   readonly name: pulumi.Input<string>;

@@ -36,7 +36,7 @@ export class Workload extends pulumi.ComponentResource {
   readonly controllers: readonly Controller[];
   /** Its pods, for `Connections`. */
   readonly pods: ConnectablePods;
-  /** Spec of its pods, for `VolumeBackup`; with versions, of the first. */
+  /** Spec of its pods, for backups of its volumes; with versions, of the first. */
   readonly podSpec: k8s.types.input.core.v1.PodSpec;
   /** Annotations of its pods that change with its files and secrets. */
   readonly fileHashes: Readonly<Record<string, pulumi.Input<string>>>;

@@ -35,12 +35,5 @@ new Connections("connections", {
 new Prometheus("prometheus", {
   namespace: namespaceOf("monitoring"),
   image: "docker.io/prom/prometheus:v3.16.0",
-  jobs: [
-    {
-      job_name: "shop",
-      static_configs: [{ targets: ["shop.shop.svc:8080"], labels: {} }],
-      kubernetes_sd_configs: [],
-      relabel_configs: [],
-    },
-  ],
+  jobs: [{ job_name: "shop", static_configs: [{ targets: ["shop.shop.svc:8080"] }] }],
 });

@@ -29,7 +29,7 @@ export function hostStepArgs(
 
 /** Warns if Pulumi's provider has no key to log in with. That is no error, as the run may have no step to change. */
 export function agentWarnings({ ssh, defersChanges, existingKubeconfig }: KubeadmControlPlaneArgs): string[] {
-  if (ssh.privateKey !== undefined || defersChanges === true || existingKubeconfig !== undefined) return [];
+  if (ssh?.privateKey !== undefined || defersChanges === true || existingKubeconfig !== undefined) return [];
   if (lacksSshAgent({ agent: true })) return [];
   // It exits with 1 for an empty agent, and with 2 without one.
   const { status } = spawnSync("ssh-add", ["-l"], { stdio: "ignore", timeout: 5000 });

@@ -8,6 +8,7 @@ import type {
   KubeadmControlPlaneArgs,
   SshArgs,
 } from "../../components/control-plane/control-plane.ts";
+import type { EtcdJobSettings } from "../plan/control-plane/etcd-jobs/index.ts";
 import type { KubeadmSettings } from "../plan/control-plane/layout/index.ts";
 import { hostStepReferences } from "../plan/control-plane/index.ts";
 import type { DetectedCluster } from "../plan/monitoring/scrape/index.ts";
@@ -49,7 +50,11 @@ type ExistingCluster = Extract<ControlPlaneConfig, { mode: "existing" }>;
 /** For an existing cluster, NetworkPolicies need more settings than the ControlPlane component does. */
 type StackControlPlane = (
   | ExistingControlPlaneArgs
-  | (KubeadmControlPlaneArgs & KubeadmSettings & { readonly ssh: Required<Pick<SshArgs, "user" | "port">> })
+  | (KubeadmControlPlaneArgs &
+      KubeadmSettings & {
+        readonly ssh: Required<Pick<SshArgs, "user" | "port">>;
+        readonly etcd: EtcdJobSettings<pulumi.Input<string>>;
+      })
 ) &
   Partial<Pick<ExistingCluster, "dnsCaches" | "dnsPods" | "dnsOnNode" | "apiPorts" | "policyEnforcer">> & {
     readonly login?: object;

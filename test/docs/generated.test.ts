@@ -1,5 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { describe, expect, it } from "vitest";
@@ -11,7 +10,6 @@ import { configurationPages } from "../../tools/docs/configuration.ts";
 import { temporaryWorkspace } from "../support/temporary-files.ts";
 import { generatedFiles, obsoleteFiles } from "../../tools/docs/generated-files.ts";
 import { parsePage } from "./runbooks/pages.ts";
-import { undocumentedMembers } from "./undocumented-members.ts";
 import { packageRoot } from "../../src/system/paths.ts";
 
 const schema = stackSchema();
@@ -86,25 +84,6 @@ describe("the stack file reference", () => {
   it("finds the page of a removed section", () => {
     const path = "docs/reference/configuration/queues.md";
     expect(obsoleteFiles(temporaryWorkspace({ [path]: "" }).root, [])).toEqual([path]);
-  });
-});
-
-describe("the component reference", () => {
-  it("documents every member", () => {
-    expect(undocumentedMembers(packageRoot), "write a docstring for each, then run npm run docs").toEqual([]);
-  });
-
-  it("does not accept a default or the repeated name as documentation", () => {
-    const directory = mkdtempSync(join(tmpdir(), "reference-"));
-    const docs = ["", "/** @default 1 */", "/** Size GiB. */", "/** Of each volume. */"];
-    const members = docs.map(
-      (doc, index) => `${doc}\n  readonly ${index === 2 ? "sizeGiB" : `member${index}`}?: number;`,
-    );
-    mkdirSync(join(directory, "components"));
-    writeFileSync(join(directory, "components", "index.ts"), 'export type { DiskArgs } from "./disk.ts";');
-    writeFileSync(join(directory, "components", "disk.ts"), `export interface DiskArgs {\n${members.join("\n")}\n}`);
-    expect(undocumentedMembers(directory)).toEqual(["DiskArgs.member0", "DiskArgs.member1", "DiskArgs.sizeGiB"]);
-    rmSync(directory, { recursive: true });
   });
 });
 

@@ -2,6 +2,7 @@ import { globSync } from "glob";
 import { commandsPage } from "./commands.ts";
 import { configurationPages, pagesDirectory } from "./configuration.ts";
 import { referencePage } from "./component-reference.ts";
+import { readApi } from "./component-types.ts";
 import { schemaText, stackSchema } from "./stack-schema.ts";
 
 /** A generated file, which must not be edited by hand. */
@@ -21,7 +22,7 @@ export function generatedFiles(root: string): GeneratedFile[] {
     { path: "stack.schema.json", text: schemaText(schema) },
     ...Object.entries(configurationPages(schema)).map(([path, text]) => ({ path, text })),
     { path: "docs/reference/commands.md", text: commandsPage() },
-    { path: "docs/reference/components.md", text: referencePage(root) },
+    { path: "docs/reference/components.md", text: referencePage(readApi(root)) },
   ];
 }
 

@@ -142,10 +142,13 @@ export function tcp(from: Endpoint, to: Endpoint, port: number, why: string): Co
 
 /** A destination outside the cluster. */
 export interface OutboundSettings {
+  /** Its addresses as a CIDR range, such as 203.0.113.0/24. */
   readonly subnet: string;
+  /** Its port, or the first of a range. */
   readonly port: number;
   /** Last port of a range. @default only `port` */
   readonly endPort?: number | undefined;
+  /** Transport protocol. */
   readonly protocol: "TCP" | "UDP";
 }
 

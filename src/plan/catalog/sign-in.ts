@@ -8,7 +8,9 @@ export interface SignInSettings {
   readonly clientId: string;
   /** From the provider's discovery document; only for Grafana, which does not discover them. */
   readonly authUrl?: string | undefined;
+  /** The provider's token endpoint; only for Grafana. */
   readonly tokenUrl?: string | undefined;
+  /** The provider's userinfo endpoint; only for Grafana. */
   readonly apiUrl?: string | undefined;
   /** Requested scopes; some providers only return groups for the scope `groups`. */
   readonly scopes: readonly string[];

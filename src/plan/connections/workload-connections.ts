@@ -26,6 +26,7 @@ export interface ConnectablePods {
 
 /** Pods of a namespace that the program does not manage. */
 export interface OtherPods {
+  /** Name of their namespace. */
   readonly namespace: string;
   /** Labels of the pods. @default all pods */
   readonly labels?: Readonly<Record<string, string>> | undefined;

@@ -47,11 +47,17 @@ export interface IngressPath {
 
 /** One listener of a Gateway, in the form of gateway.networking.k8s.io/v1. */
 export interface Listener {
+  /** Name by which routes select it. */
   readonly name: string;
+  /** Port that it listens on. */
   readonly port: number;
+  /** With HTTPS, it needs `tls`. */
   readonly protocol: "HTTP" | "HTTPS";
+  /** Hostname that it serves. @default all */
   readonly hostname?: string;
+  /** Secrets with its certificates. @default none */
   readonly tls?: { readonly mode: "Terminate"; readonly certificateRefs: { readonly name: string }[] };
+  /** Only routes in the Gateway's namespace can use it. */
   readonly allowedRoutes: { readonly namespaces: { readonly from: "Same" } };
 }
 

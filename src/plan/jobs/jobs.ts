@@ -28,8 +28,11 @@ export function callUrl(call: string, services: Readonly<Record<string, ReachedS
 
 /** Timeout of a call in seconds, and the number of retries. */
 export interface CallSettings {
+  /** URL of the GET request. */
   readonly url: string;
+  /** Timeout of each attempt, until the end of its response. */
   readonly timeoutSeconds: number;
+  /** Maximum number of further attempts after a failed one. */
   readonly retries: number;
   /** Whether only requests that did not reach the service are retried. @default false */
   readonly onlyUnsent?: boolean | undefined;

@@ -16,6 +16,7 @@ export interface DashboardFile {
   readonly file: string;
   /** Its folder in Grafana, as part of names. */
   readonly folder: string;
+  /** The dashboard in Grafana's JSON. */
   readonly text: string;
 }
 

@@ -2,12 +2,17 @@ import { mapStrings } from "../util/index.ts";
 
 /** A user's own datasource, with the fields of Grafana's provisioning files. */
 export interface OwnDatasource<Text = unknown> {
+  /** Name that Grafana shows. */
   readonly name: string;
   /** The UID that dashboards refer to. @default the name */
   readonly uid?: string | undefined;
+  /** Id of its plugin, such as `prometheus`. */
   readonly type: string;
+  /** Its address: a URL or, for a database, host:port. */
   readonly url: string;
+  /** User that Grafana logs in as. @default none */
   readonly user?: string | undefined;
+  /** Database that is queried. @default none */
   readonly database?: string | undefined;
   readonly jsonData: Readonly<Record<string, unknown>>;
   /** Passwords and tokens. */

@@ -4,8 +4,11 @@ import { list, parseYamlStream, withoutKeys } from "../util/index.ts";
 
 /** An object as a chart renders it. */
 export interface ChartObject {
+  /** Its API group and version, such as apps/v1. */
   readonly apiVersion: string;
+  /** Its kind, such as Deployment. */
   readonly kind: string;
+  /** Its name, and what else the chart sets. */
   readonly metadata: {
     readonly name: string;
     readonly namespace?: string;

@@ -15,10 +15,13 @@ export interface GeneratedSecretSettings {
   readonly length: number;
 }
 
-/** The same, as the generator reads it. */
+/** A Secret whose values are generated in the cluster. */
 export interface GeneratedSecret {
+  /** Name of the Secret. */
   readonly name: string;
+  /** Its keys, each of which gets a random value. */
   readonly keys: readonly string[];
+  /** Characters of each value. */
   readonly length: number;
 }
 

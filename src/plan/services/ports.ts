@@ -9,7 +9,7 @@ export type Transport = "TCP" | "UDP";
 export interface PortSettings {
   /** 1 to 65535. */
   readonly port: number;
-  /** @default TCP */
+  /** Transport protocol. @default TCP */
   readonly protocol?: Transport | undefined;
   /** Declared to the proxies of a mesh, which otherwise detect the protocol. */
   readonly appProtocol?: "tcp" | undefined;
@@ -29,9 +29,13 @@ export interface PortedService {
 
 /** One port of a container and of its Service. */
 export interface NamedPort {
+  /** Name in the container and in the Service. */
   readonly name: string;
+  /** Port of the container. */
   readonly port: number;
+  /** Transport protocol. */
   readonly protocol: Transport;
+  /** Declared to the proxies of a mesh. @default they detect it */
   readonly appProtocol?: "tcp" | undefined;
 }
 
@@ -78,6 +82,7 @@ export interface ExposedPort {
   readonly port: number;
   /** Port of the container. */
   readonly targetPort: number;
+  /** Transport protocol. */
   readonly protocol: Transport;
 }
 

@@ -1,8 +1,10 @@
 import type { ServiceKeys, Slice } from "../../config/schema/slice.ts";
 import { serviceDefaults } from "./service-defaults.ts";
 
+/** The kind of object that runs a workload's pods. */
 export type WorkloadKind = "Deployment" | "StatefulSet" | "DaemonSet";
 
+/** Limits and targets of a HorizontalPodAutoscaler. */
 export interface AutoscaleSettings {
   /** Minimum number of replicas. @default 2 */
   readonly minReplicas?: number | undefined;
@@ -30,7 +32,9 @@ export interface ScaleSettings extends Slice<ServiceKeys, "kind?" | "replicas?">
 
 /** Minimum and maximum number of pods of a service. */
 export interface Scale {
+  /** Fewest pods that it runs. */
   readonly minReplicas: number;
+  /** Most pods that it runs. */
   readonly maxReplicas: number;
 }
 

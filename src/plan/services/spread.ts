@@ -4,6 +4,7 @@ export type Spreading = "hard" | "soft" | "off";
 
 /** A host that runs ordinary pods. */
 export interface PodHost {
+  /** Its failure zone. @default none */
   readonly zone?: string | undefined;
 }
 

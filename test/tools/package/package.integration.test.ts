@@ -7,6 +7,8 @@ import { render } from "../../../src/engine/session/render-program.ts";
 import { runProcess } from "../../../src/system/process.ts";
 import { breakingChanges, releasedModules } from "../../compat/declarations.ts";
 import { knownChanges } from "../../compat/known-changes.ts";
+import { typescriptProject } from "../../soak/support/typescript-project.ts";
+import { blockWith } from "../../support/code-blocks.ts";
 import { packageArchive } from "../../support/package-archive.ts";
 import { record } from "../../support/recorder.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
@@ -103,11 +105,11 @@ console.log(writes, Object.keys(affinityAnnotations(60)).length, ...failures);
     expect(run).toMatchObject({ stdout: "true 3 ERR_MODULE_NOT_FOUND ERR_MODULE_NOT_FOUND\n", stderr: "" });
   });
 
-  it("are told that only the main entry is not deprecated", () => {
+  it("are told which components and paths are deprecated", () => {
     const file = join(installed.directory, "deprecated.ts");
-    const program = `import { Workload } from "quorum";
+    const program = `import { MeshRoutes, type MeshRoutesArgs, Workload } from "quorum";
 import { Workload as Deep } from "quorum/workload/workload";
-export const classes = [Workload, Deep];
+export const classes = [Workload, Deep, MeshRoutes];
 `;
     writeFileSync(file, program);
     const service = ts.createLanguageService({
@@ -120,8 +122,11 @@ export const classes = [Workload, Deep];
     });
     const notes = service.getSuggestionDiagnostics(file).filter(({ reportsDeprecated }) => reportsDeprecated);
     expect(notes.map(({ start = 0, length = 0 }) => program.slice(start, start + length))).toEqual([
+      "MeshRoutes",
+      "type MeshRoutesArgs",
       "Workload as Deep",
       "Deep",
+      "MeshRoutes",
     ]);
   });
 
@@ -210,6 +215,70 @@ true true
 PriorityClasses labelObjects
 `,
     stderr: `warning: [runtime] Workload "c": args.headless ${problem}\n`,
+  });
+});
+
+describe("the manual's whole program", () => {
+  const { compilerOptions } = JSON.parse(typescriptProject["tsconfig.json"] ?? "") as { compilerOptions: object };
+  /** The other options of the template, and one for TypeScript 6, which deprecates its older module resolution. */
+  const options = {
+    experimentalDecorators: true,
+    noFallthroughCasesInSwitch: true,
+    noImplicitReturns: true,
+    forceConsistentCasingInFileNames: true,
+    ignoreDeprecations: "6.0",
+  };
+  const runner = `import { createRequire } from "node:module";
+import * as pulumi from "@pulumi/pulumi";
+const objects = [];
+const newResource = ({ name, inputs }) => {
+  objects.push(inputs);
+  return { id: name, state: inputs };
+};
+await pulumi.runtime.setMocks({ newResource, call: ({ inputs }) => inputs }, "shop", "prod");
+const secrets = { "shop:alertsUrl": "https://alerts.example.com/hook", "shop:dashboardsPassword": "a password of the test" };
+pulumi.runtime.setAllConfig(secrets, Object.keys(secrets));
+const outputs = await pulumi.output(await createRequire(import.meta.url)("./bin/index.js")()).promise();
+await pulumi.runtime.disconnect();
+process.getBuiltinModule("fs").writeFileSync("result.json", JSON.stringify({ objects, outputs }, (_, value) => value ?? null));
+`;
+  interface Result {
+    readonly objects: readonly { readonly kind?: string; readonly metadata?: { readonly name?: string } }[];
+    readonly outputs: { readonly urls: object; readonly images: { readonly web: string } };
+  }
+
+  it.each([
+    ["commonjs", "node"],
+    ["nodenext", "nodenext"],
+  ])("type-checks in a project of pulumi new with module %s, and deploys", async (module, moduleResolution) => {
+    const cwd = join(installed.directory, "whole", module);
+    const tsconfig = { compilerOptions: { ...compilerOptions, ...options, module, moduleResolution } };
+    mkdirSync(join(cwd, "web"), { recursive: true });
+    for (const [name, text] of Object.entries({
+      ...typescriptProject,
+      "tsconfig.json": JSON.stringify({ ...tsconfig, files: ["index.ts"] }),
+      "index.ts": blockWith("docs/reference/library.md", "export =", ["ts"]),
+      "web/Dockerfile": "FROM scratch\nUSER 1000\n",
+      "run.mjs": runner,
+    }))
+      writeFileSync(join(cwd, name), text);
+    expect((await compile("-p", cwd, "--skipLibCheck")).stdout).toBe("");
+    const run = await runProcess(process.execPath, ["run.mjs"], { cwd, env: { KUBECONFIG: "/dev/null" } });
+    expect(run.code, run.stderr).toBe(0);
+
+    const { objects, outputs } = readJson<Result>(cwd, "result.json");
+    const find = (kind: string, name: string) =>
+      objects.find((object) => object.kind === kind && object.metadata?.name === name);
+    expect(outputs.images.web).toMatch(/^registry\.example\.com\/shop\/.*@sha256:/);
+    expect(find("Deployment", "web")).toHaveProperty("spec.template.spec.containers.0.image", outputs.images.web);
+    expect(find("CronJob", "report")).toHaveProperty("spec.schedule", "0 3 * * *");
+    expect(find("VirtualService", "web")).toMatchObject({
+      spec: { http: [{ timeout: "2s", retries: { attempts: 2 } }] },
+    });
+    expect(find("StatefulSet", "prometheus")).toBeDefined();
+    expect(find("Deployment", "dashboards")).toBeDefined();
+    // Mocks have no load balancer that would give it an address.
+    expect(outputs.urls).toEqual({ dashboards: null });
   });
 });
 

@@ -16,7 +16,7 @@ export type BalancerSettings =
        * Port of HAProxy on the virtual address. It shares hosts with API servers, so 6443 is in use; it is not root, so
        * 1024 or more.
        *
-       * @default 8443
+       * A stack file has 8443 by default.
        */
       readonly port: number;
       /** Network interface that gets the address. @default the one that has the host's own address */

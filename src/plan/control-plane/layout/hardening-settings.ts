@@ -17,6 +17,7 @@ export interface EncryptionSettings {
 
 /** The API server's audit log. */
 export interface AuditSettings {
+  /** Whether the log is written. */
   readonly enabled: boolean;
   /** Files older than this many days are removed, 1 to 3650. */
   readonly maxAgeDays: number;
@@ -48,10 +49,13 @@ export interface IssuerSettings {
 export type ExtraFlags = Readonly<Record<string, string>>;
 
 export interface HardeningSettings {
+  /** Encryption at rest. @default Secrets, with `secretbox` */
   readonly encryption: EncryptionSettings;
+  /** The API server's audit log. @default 10 files of 100 MiB, for 30 days */
   readonly audit: AuditSettings;
   /** By name. */
   readonly issuers: Readonly<Record<string, IssuerSettings>>;
+  /** Limits of concurrent requests. */
   readonly apiServer: {
     /** Maximum concurrent reads of one API server. @default by the memory of the smallest host */
     readonly maxRequestsInFlight?: number | undefined;

@@ -4,8 +4,11 @@ import { byKey, isPrivateAddress, parseAddress, parseSubnet, part, type Subnet }
 
 /** A taint, as in Kubernetes. */
 export interface NodeTaint {
+  /** Key that a toleration must have. */
   readonly key: string;
+  /** Value that a toleration must have. @default none */
   readonly value?: string | undefined;
+  /** What happens to pods that do not tolerate it. */
   readonly effect: "NoSchedule" | "PreferNoSchedule" | "NoExecute";
 }
 
@@ -28,10 +31,13 @@ export interface HostSettings {
   readonly hypervisor?: string | undefined;
   /** Whether data survives the failure of one disk. @default single */
   readonly storage?: "single" | "redundant" | undefined;
-  /** Voting etcd members on it. @default by the plan: see assignComponents */
+  /** Voting etcd members on it. @default chosen for the whole cluster */
   readonly etcdMembers?: number | undefined;
+  /** Its memory, which is compared with what its components need. @default unknown */
   readonly memoryMiB?: number | undefined;
+  /** Number of its CPUs. @default unknown */
   readonly cpus?: number | undefined;
+  /** Size of its disk. @default unknown */
   readonly diskGiB?: number | undefined;
   /**
    * Whether a control-plane host runs ordinary pods. @default for a new host, true if there is no worker; existing nodes keep their taints
@@ -57,6 +63,7 @@ export interface HostSettings {
  */
 export type Goal = "minimal" | "storage-redundancy" | "control-plane-redundancy";
 
+/** Layout and limits of etcd. */
 export interface EtcdSettings {
   /**
    * `own`: events are stored in a separate etcd cluster, so that a large number of them does not slow down the main
@@ -73,7 +80,9 @@ export interface EtcdSettings {
 
 /** Proxy through which containerd pulls images. */
 export interface ImageProxySettings {
+  /** URL of the proxy for HTTP. @default none */
   readonly http?: string | undefined;
+  /** URL of the proxy for HTTPS. @default none */
   readonly https?: string | undefined;
   /** Names, addresses and ranges in addition to the cluster's own. @default none */
   readonly noProxy?: readonly string[] | undefined;
@@ -139,7 +148,7 @@ export interface KubeadmSettings extends HardeningSettings {
   readonly hasMetallb?: boolean | undefined;
   /** Whether hosts delay a shutdown until their pods have ended. @default false */
   readonly shutsDownGracefully?: boolean | undefined;
-  /** @default containerd's own settings */
+  /** Proxy through which containerd pulls images. @default containerd's own settings */
   readonly proxy?: ImageProxySettings | undefined;
   /** KubeletConfiguration fields for all hosts. */
   readonly kubelet: Readonly<Record<string, unknown>>;

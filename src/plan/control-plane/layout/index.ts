@@ -10,7 +10,13 @@ export {
   etcdModeOf,
   portStep,
 } from "./etcd-members.ts";
-export type { ExtraFlags, HardeningSettings, IssuerSettings } from "./hardening-settings.ts";
+export type {
+  AuditSettings,
+  EncryptionSettings,
+  ExtraFlags,
+  HardeningSettings,
+  IssuerSettings,
+} from "./hardening-settings.ts";
 export { hostKeyWarnings } from "./host-keys.ts";
 export * from "./host-paths.ts";
 export { nodeSeconds, podPullFunctions, waitForKubeadmLines } from "./host-waits.ts";

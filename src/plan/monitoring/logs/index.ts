@@ -3,7 +3,7 @@ export { gatewayPodVariable, type MetricsStore } from "./gateway-metrics.ts";
 export { agentConfig, agentSince, agentState, eventsConfig, hostLogs } from "./log-agent.ts";
 export { streamLabels } from "./log-fields.ts";
 export { type LogStore, logStores } from "./log-stores.ts";
-export { lokiConfig, lokiData, type LokiSettings } from "./loki.ts";
+export { type LogObjectStore, lokiConfig, lokiData, type LokiSettings } from "./loki.ts";
 export { redactionProblems, type RedactionOptions } from "./redaction-checks.ts";
 export {
   linesOfTrace,

@@ -16,8 +16,11 @@ export interface LokiSettings {
 
 /** An object storage for logs. */
 export interface LogObjectStore {
+  /** URL of the S3-compatible store, without the bucket. */
   readonly endpoint: string;
+  /** Name of the bucket, which must exist. */
   readonly bucket: string;
+  /** Region of the bucket. */
   readonly region: string;
   /** First day whose logs are stored there; earlier ones are on the volume. @default every day */
   readonly since?: string | undefined;

@@ -1,5 +1,6 @@
 /** Elasticsearch, which persists spans across restarts. */
 export interface ElasticsearchSettings {
+  /** URL of its HTTP API. */
   readonly url: string;
   /** User name for authentication. @default none */
   readonly username?: string | undefined;

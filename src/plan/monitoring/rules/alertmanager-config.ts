@@ -24,7 +24,7 @@ export interface Receiver {
     | undefined;
   readonly slack?: { readonly apiUrl: string; readonly channel: string } | undefined;
   readonly pagerduty?: { readonly routingKey: string } | undefined;
-  /** @default all */
+  /** Values of the label `severity` of the alerts that it receives. @default all */
   readonly severities?: readonly string[] | undefined;
   /** Labels of the alerts that it receives, each with one or several values. @default all */
   readonly match?: Readonly<Record<string, string | readonly string[]>> | undefined;

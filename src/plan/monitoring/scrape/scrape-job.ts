@@ -1,19 +1,30 @@
 /** A job of Prometheus, in the form of its configuration file. */
 export interface ScrapeJob {
+  /** Label `job` of its series, unique among the jobs. */
   readonly job_name: string;
+  /** Path of the metrics. @default /metrics */
   readonly metrics_path?: string;
   /** Set if it is scraped less often than others. */
   readonly scrape_interval?: string;
+  /** Set if the targets serve TLS. @default http */
   readonly scheme?: "https";
+  /** Set if a target's own labels override those of Prometheus. */
   readonly honor_labels?: true;
+  /** Set if a target's own timestamps are ignored. */
   readonly honor_timestamps?: false;
+  /** Format of a response without a valid content type, such as PrometheusText0.0.4. @default the scrape fails */
   readonly fallback_scrape_protocol?: string;
   /** Sample limit per scrape of one target, if it differs from the global one. */
   readonly sample_limit?: number;
+  /** Set if series with their own timestamps become stale when they disappear. */
   readonly track_timestamps_staleness?: true;
+  /** Query parameters of each request. @default none */
   readonly params?: Readonly<Record<string, readonly string[]>>;
+  /** File with a bearer token. @default none */
   readonly authorization?: { readonly credentials_file: string };
+  /** User, and the file with the password, for HTTP basic authentication. @default none */
   readonly basic_auth?: { readonly username: string; readonly password_file?: string };
+  /** CA, client certificate and server name for TLS. @default the CAs of the image */
   readonly tls_config?: {
     readonly ca_file?: string;
     readonly cert_file?: string;
@@ -27,6 +38,7 @@ export interface ScrapeJob {
     readonly labels: Readonly<Record<string, string>>;
   }[];
   readonly relabel_configs: readonly Relabelling[];
+  /** Rules that drop or change series before they are stored. @default none */
   readonly metric_relabel_configs?: readonly Relabelling[];
 }
 
@@ -47,10 +59,15 @@ export interface Discovery {
 
 /** A rule on the labels of a target or of its series. */
 export interface Relabelling {
+  /** Whether what matches is kept or dropped, or labels with matching names are removed. @default `target_label` is set */
   readonly action?: "keep" | "drop" | "labeldrop";
+  /** Labels whose values, joined with `;`, are matched. @default none */
   readonly source_labels?: readonly string[];
+  /** Regular expression (RE2) that the whole value must match. @default `(.*)` */
   readonly regex?: string;
+  /** Label that is set. */
   readonly target_label?: string;
+  /** Its value, which can refer to the groups of `regex`. @default `$1` */
   readonly replacement?: string;
 }
 
