@@ -277,8 +277,7 @@ process.getBuiltinModule("fs").writeFileSync("result.json", JSON.stringify({ obj
     });
     expect(find("StatefulSet", "prometheus")).toBeDefined();
     expect(find("Deployment", "dashboards")).toBeDefined();
-    // Mocks have no load balancer that would give it an address.
-    expect(outputs.urls).toEqual({ dashboards: null });
+    expect(outputs.urls).toEqual({ dashboards: "https://dashboards.example.com" });
   });
 });
 
