@@ -1,5 +1,10 @@
 import { rmSync } from "node:fs";
-import { parseJson } from "../../plan/util/index.ts";
+import { encryptedOf, type ValuePath } from "../../config/encrypted.ts";
+import { composeSections, isComposed } from "../../config/extends.ts";
+import { flatten } from "../../config/overrides.ts";
+import { parseValue } from "../../config/parse.ts";
+import { sectionPrefix } from "../../config/stack-keys.ts";
+import { mapValues, parseJson, withoutKeys } from "../../plan/util/index.ts";
 import type { PushedImage } from "../images/image.ts";
 import type { KubectlTarget } from "../kubernetes/kubectl.ts";
 import type { Session } from "../session/session.ts";
@@ -124,18 +129,34 @@ async function createStack(run: OnStack, name: string, backend: Backend): Promis
 }
 
 /** The direct engine's view of the stack, with configuration values from the CLI: only the CLI can decrypt its secrets. */
-export async function sessionWithSecrets({ session }: PulumiSettings, onStack: OnStack): Promise<Session> {
+export async function sessionWithSecrets({ session, stack }: PulumiSettings, onStack: OnStack): Promise<Session> {
   const opened = await session();
   const result = await onStack(["config", "--json", "--show-secrets"]);
   expectSuccess("config", result);
   const response = parseJson(result.stdout, "pulumi's answer") as Record<string, { value?: string; secret: boolean }>;
   const entries = Object.entries(response);
+  const given = Object.fromEntries(entries.map(([key, { value = "" }]) => [key, value]));
   const config: PulumiConfig = {
     ...opened.config,
-    values: { ...opened.config.values, ...Object.fromEntries(entries.map(([key, { value = "" }]) => [key, value])) },
+    values: { ...opened.config.values, ...withBases(given, stack, encryptedOf(opened.config.values)) },
     secretKeys: entries.filter(([, { secret }]) => secret).map(([key]) => key),
   };
   return { ...opened, config };
+}
+
+/** The CLI reports only the stack's own file, which its program then merges over those that it extends. */
+function withBases(
+  given: PulumiConfig["values"],
+  { stack, source }: StackOptions,
+  encrypted: readonly ValuePath[] = [],
+): PulumiConfig["values"] {
+  const isOurs = (key: string): boolean => key.startsWith(`${sectionPrefix}:`);
+  const own = Object.entries(given).filter(([key, value]) => isOurs(key) && source?.project.defaults[key] !== value);
+  const sections = mapValues(Object.fromEntries(own), parseValue);
+  if (!isComposed(sections)) return given;
+  const secrets = new Set(encrypted.map((path) => `${sectionPrefix}:${path.join("\n")}`));
+  const merged = composeSections(source?.bases ?? [], sections, stack, (path) => secrets.has(path.join("\n")));
+  return { ...withoutKeys(given, ...Object.keys(given).filter(isOurs)), ...mapValues(merged, flatten) };
 }
 
 /** The CLI's last log lines; undefined if it succeeded. */
