@@ -57,7 +57,7 @@ export function pulumiCommandSteps(step: Step, { shop, site }: OnLocalCluster): 
   });
 
   step("the guide: --target does not leave out a migration unannounced", async () => {
-    await shop.release("targeted", "CREATE TABLE targeted ()");
+    await shop.release("targeted", "CREATE TABLE IF NOT EXISTS targeted ()");
     const targets = `--target '${await urnOf("web-image")}' --target '${await urnOf("web-deployment")}'`;
     expect(await shop.shown(`pulumi preview ${targets}`)).toContain("leaves out the migration migrate");
     expect(await shop.shown(`${up} ${targets}`)).toContain("the migration migrate has not run");
