@@ -314,6 +314,7 @@ function samples(): Sections {
       alertmanager: { ...alertmanager, deadMansSwitch: { url: "https://watch.example.com" } },
       grafana: { ...grafana, datasources: [{ name: "shop", type: "postgres", url: "db.example.com:5432" }] },
       loki: { s3: { endpoint: "https://s3.example.com", bucket: "logs" }, expose: { port: 3100 } },
+      dashboards: { ...monitoring["dashboards"], ingress: { hostname: "dashboards.example.net" } },
     },
   };
 }

@@ -269,9 +269,9 @@ describe("invalid mesh settings, reported by key", () => {
         },
       },
       [
-        'quorum:services.svcb.calls.1 is "users", but port 5432 is also that of quorum:mesh.external.orders, and with tcp a proxy would send both to one host; set address instead of host for one of them, or use outbound instead of calls for both',
         "quorum:services.out.outbound.0 is 0.0.0.0/0 5432/TCP, but quorum:mesh.external.users, which it calls, has the same port, and with tcp a proxy would send both to one address; remove the call, as outbound also allows that host",
         "quorum:services.shop.outbound.0 is 192.0.2.0/24 80/TCP, but quorum:mesh.external.pay, which it calls, has the same port, and its requests would be sent without TLS; set another tls.plainPort there",
+        'quorum:services.svcb.calls.1 is "users", but port 5432 is also that of quorum:mesh.external.orders, and with tcp a proxy would send both to one host; set address instead of host for one of them, or use outbound instead of calls for both',
       ],
     ],
     [
@@ -443,7 +443,7 @@ describe("invalid mesh settings, reported by key", () => {
       },
       [
         "quorum:services.svcb.versions.v0.1 is a name that is not allowed: its objects would have the name svcb-v0-1 (v0-1 for the version), like those of quorum:services.svcb-v0-1; rename one of them",
-        "quorum:services.svcc.versions.v0-1 is a name that is not allowed: its objects would have the name svcc-v0-1 (v0-1 for the version), like those of quorum:services.svcc.versions.v0.1; rename one of them",
+        "quorum:services.svcc.versions.v0.1 is a name that is not allowed: its objects would have the name svcc-v0-1 (v0-1 for the version), like those of quorum:services.svcc.versions.v0-1; rename one of them",
         "quorum:services.svcd.versions.outside is a name that is not allowed: its objects would have the name svcd-outside (outside for the version), like those of quorum:services.svcd; rename one of them",
       ],
     ],

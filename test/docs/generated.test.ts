@@ -185,7 +185,7 @@ describe("the stack file schema", () => {
     expect(mesh?.["proxyImages"]?.description).toMatch(/^With mode existing: proxy images that istiod injects/);
     const service = schema.properties?.["config"]?.properties?.["quorum:services"]?.additionalProperties as JsonSchema;
     expect(service.properties?.["port"]?.description).toMatch(
-      /^Main port of the container.* Default: the first of ports/,
+      /^Main port of the container.* Default: the one of ports/,
     );
     const { resources, versions } = service.properties ?? {};
     expect(resources?.properties?.["cpuLimitMillis"]?.description).toMatch(

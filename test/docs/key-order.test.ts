@@ -43,6 +43,7 @@ const ofPrograms: Readonly<Record<string, Reordered["added"]>> = {
   "examples/hetzner": {
     "quorum:controlPlane": { hosts: { "server-1": { address: "203.0.113.11" } } },
     "quorum:services": { web: { ingress: { hostname: "shop.example.com" } } },
+    "quorum:images": { builds: { web: { context: "web" } } },
   },
 };
 const manifest = "{ apiVersion: v1, kind: ConfigMap, metadata: { name: aws } }";

@@ -106,7 +106,7 @@ it("a stack for production gets the settings of .env that are not for developmen
   const { text, config } = await imported("prod", compose(), { ".env": settings }, { plain: ["THEME", "NODE_ENV"] });
   const { env: plain, secrets } = config.services["web"] ?? {};
   expect(plain).toMatchObject({ TIME_ZONE: "Europe/Berlin", DB_USER: "shop", NODE_ENV: "production", THEME: "autumn" });
-  expect(Object.keys(secrets?.env ?? {})).toEqual(["DB_PASSWORD", "RAILS_ENV", "BANK", "DSN", "CACHE"]);
+  expect(Object.keys(secrets?.env ?? {})).toEqual(["BANK", "CACHE", "DB_PASSWORD", "DSN", "RAILS_ENV"]);
   expect(text).toMatch(/check the values that it gave to THEME\n/);
   expect(text).not.toMatch(/laptop|: development/);
 });

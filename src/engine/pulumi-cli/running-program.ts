@@ -110,9 +110,10 @@ async function superviseProgram(
     ...missing.map((object) => `${describe(identityOf(object))} is missing`),
     ...unchanged.map((object) => `${describe(identityOf(object))} is not as the stack file has it`),
   ];
+  const shown = gaps.length > 6 ? [...gaps.slice(0, 5), `${gaps.length - 5} more objects differ`] : gaps;
   if (gaps.length > 0)
     session.log(
-      `warning: after this run, ${list(gaps)}, because of --target or a change that Pulumi's state lacks; to deploy all, run npx quorum up --stack ${session.config.stack}`,
+      `warning: after this run, ${list(shown)}, because of --target or a change that Pulumi's state lacks; to deploy all, run npx quorum up --stack ${session.config.stack}`,
     );
   else await deleteAbandonedRuns(cluster.kubectl, unrecorded, new Set(declared), session.timeoutSeconds);
   return { outputs: {}, isPartial: gaps.length > 0, oldConnections };

@@ -1,8 +1,8 @@
 import { existsSync, renameSync } from "node:fs";
 import { basename } from "node:path";
-import { recordFile } from "../../config/stack-paths.ts";
+import { recordFile, stackFile } from "../../config/stack-paths.ts";
 import { unmarkPulumiStack } from "../../engine/inventory/engine-record.ts";
-import { hasStackFile, siblingMessage } from "../../program/cluster/other-stack.ts";
+import { renamedMessage } from "../../program/cluster/other-stack.ts";
 import {
   createRelease,
   deleteReleases,
@@ -11,6 +11,7 @@ import {
   storeApp,
   withApps,
 } from "../records/release-store.ts";
+import { workspace } from "../../system/paths.ts";
 import { openStackCluster } from "./open-cluster.ts";
 import type { Run } from "./run.ts";
 import { formerNamesOf } from "./taken-namespaces.ts";
@@ -20,6 +21,8 @@ import { formerNamesOf } from "./taken-namespaces.ts";
 /** A run that knows the name under which Pulumi's state has written the stack's objects, if that was another. */
 export async function findFormerName(run: Run): Promise<Run> {
   const { owner } = run.stack.config();
+  // A new stack may have got the old name.
+  const hasStackFile = (stack: string): boolean => existsSync(stackFile(workspace, { stack }));
   const former = (await formerNamesOf(run)).find((name) => name.owner === owner && !hasStackFile(name.stack));
   return former === undefined ? run : { ...run, formerName: former.stack };
 }
@@ -37,7 +40,7 @@ export function moveClusterRecord({ stack, formerName, log }: Run): void {
 export function previewRename({ stack, formerName }: Run): void {
   const { file } = stack.options.source;
   if (formerName !== undefined && existsSync(recordFile(file, formerName)) && !existsSync(recordFile(file, stack.name)))
-    throw new Error(siblingMessage(stack.name, formerName, stack.config().namespaces));
+    throw new Error(renamedMessage(stack.name, formerName));
 }
 
 /** Each release is stored under the new name before any is deleted, so a run that is interrupted loses none. */

@@ -1,7 +1,7 @@
-import { existsSync } from "node:fs";
-import { join } from "node:path";
 import { ownerLabel, stackLabel } from "../../../components/platform/stack-labels.ts";
-import { projectRoot } from "../../system/paths.ts";
+import { attempt } from "../../plan/util/index.ts";
+import { workspace } from "../../system/paths.ts";
+import { readStackState } from "../project/stack-state.ts";
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -14,22 +14,26 @@ interface Names {
 export const siblingIn = (labels: Labels | undefined, { stack, owner }: Names): string | undefined =>
   labels?.[ownerLabel] === owner && labels?.[stackLabel] !== stack ? labels?.[stackLabel] : undefined;
 
-/** `pulumi stack rename` takes the stack's file along. */
-export const hasStackFile = (stack: string): boolean => existsSync(join(projectRoot, `Pulumi.${stack}.yaml`));
+export const renamedMessage = (stack: string, former: string): string =>
+  `stack ${former} was renamed to ${stack}, but its objects and records have the old name; to move them: npx quorum up --stack ${stack}`;
 
-/** Why a stack finds its namespace with the labels of another one of the same repository, and the command that helps. */
+/** Whether Pulumi's state of a stack has objects with the label of another. */
+function hasWritten(stack: string, other: string): boolean {
+  const { text = "" } = attempt(() => readStackState(workspace, stack)) ?? {};
+  return text.includes(`"${stackLabel}": "${other}"`);
+}
+
+/** Why Pulumi's own command finds a namespace with the labels of another stack of the repository, and the command that helps. */
 export function siblingMessage(
   stack: string,
   other: string,
   namespaces: Readonly<Record<"apps" | "monitoring", string>>,
 ): string {
-  const fact = `the namespace ${namespaces.apps} belongs to stack ${other}`;
-  if (!hasStackFile(other))
-    return `${fact}, which has no file here; if it was renamed to ${stack}, move its objects, releases and cluster record: npx quorum up --stack ${stack}`;
+  if (hasWritten(stack, other)) return renamedMessage(stack, other);
   const keys = (["apps", "monitoring"] as const).map((role) => {
     const name = namespaces[role];
     const own = name.includes(`-${other}`) ? name.replace(`-${other}`, `-${stack}`) : `${name}-${stack}`;
     return `--plaintext quorum:namespaces.${role}=${own.toLowerCase().replaceAll(/[^a-z\d-]/g, "-")}`;
   });
-  return `${fact}, as after pulumi config cp; give stack ${stack} its own: pulumi config set-all --path ${keys.join(" ")} --stack ${stack}`;
+  return `stack ${stack} is not deployed in the namespace ${namespaces.apps}, which belongs to stack ${other}, as after pulumi config cp; give stack ${stack} its own: pulumi config set-all --path ${keys.join(" ")} --stack ${stack}`;
 }

@@ -17,7 +17,6 @@ const { up } = ways.plain;
 stopAtFirstFailure();
 beforeAll(() => fixture.create());
 afterAll(async () => {
-  if (process.env["KEEP"]) return;
   await fixture.remove();
   rmSync(journeyDirectory, { recursive: true, force: true });
 });

@@ -27,12 +27,12 @@ export function moveToPulumi(step: Step, fixture: OnLocalCluster): void {
       await shop.typed(`pulumi config set --secret --path quorum:${key} ${value}`);
     }
     await shop.commit();
-    const before = await uidsOf(shop, "jobs,pods -l app!=billing");
+    const before = await uidsOf(shop, "jobs,replicasets");
     expect(await shop.json("up --engine cli")).toMatchObject({
       engine: "cli",
       outputs: { controlPlane: { mode: "existing" }, urls: { web: "http://127.0.0.1:8080" } },
     });
-    expect(await uidsOf(shop, "jobs,pods -l app!=billing")).toBe(before);
+    expect(await uidsOf(shop, "jobs,replicasets")).toBe(before);
     expect(await shop.typed("npx quorum output controlPlane.mode")).toBe("existing\n");
     expect(await variables()).toContain("REMOVED");
     await shop.shown("pulumi preview --expect-no-changes");
