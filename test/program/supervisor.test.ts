@@ -12,7 +12,8 @@ vi.setConfig({ testTimeout: 120_000 });
 
 const run = installedCopy();
 const image = `busybox@sha256:${"a".repeat(64)}`;
-const web = { image, user: 1000, port: 8080 };
+// Unlike an API server, the fake one would not know that 2048Mi is 2Gi.
+const web = { image, user: 1000, port: 8080, resources: { memoryLimitMiB: 200, ephemeralMiB: 200 } };
 const data = { mountPath: "/data", storageGiB: 1, backup: false };
 const sections = {
   edition: 3,

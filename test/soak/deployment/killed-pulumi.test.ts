@@ -3,25 +3,27 @@ import { globSync, readFileSync, rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { attempt } from "../../../src/plan/util/index.ts";
-import { stopAtFirstFailure } from "../../e2e/support/story.ts";
 import { OnLocalCluster } from "../support/journey/on-local-cluster.ts";
 import { journeyDirectory } from "../support/journey/progress.ts";
 import type { Running } from "../support/journey/shop.ts";
-import { moveToPulumi } from "../support/releases/pulumi.ts";
+import { openBackend } from "../support/releases/pulumi.ts";
 import { moreKeys, ways } from "../support/releases/releases.ts";
 
-const fixture = new OnLocalCluster(moreKeys);
+const fixture = new OnLocalCluster({ ...moreKeys, monitoring: { prometheus: { enabled: false } } });
 const { shop, site, cli } = fixture;
 const { up } = ways.plain;
 
-stopAtFirstFailure();
-beforeAll(() => fixture.create());
+beforeAll(() =>
+  fixture.create(async () => {
+    await cli.start("stand-in");
+    shop.env["STAND_IN_WAITS"] = "1";
+    await openBackend(fixture);
+  }),
+);
 afterAll(async () => {
   await fixture.remove();
   rmSync(journeyDirectory, { recursive: true, force: true });
 });
-
-moveToPulumi((name, body) => test(name, async () => void (await body())), fixture);
 
 /** Kills a command with all its descendants, as when CI loses its runner. The supervisor and the providers have their own process groups. */
 async function kill({ pid, ended }: Running): Promise<void> {
@@ -50,8 +52,6 @@ const creating = (output: string): string[] =>
   [...output.matchAll(/^ *\++ +(\S+ \S+) creating.*\(0s\) *$/gm)].map(([, name = ""]) => name);
 
 test('a release that is killed at any of its lines "creating" is deployed by the next run, and migrates once', async () => {
-  await cli.start("stand-in");
-  shop.env["STAND_IN_AWAITS_JOBS"] = "1";
   await shop.sql("CREATE TABLE runs (release int)");
   await release(0);
   const lines = creating(await shop.shown(up)).length;
@@ -62,7 +62,7 @@ test('a release that is killed at any of its lines "creating" is deployed by the
     const killed = shop.start(up);
     await vi.waitUntil(() => creating(killed.output()).length >= line, { timeout: 300_000, interval: 20 });
     // Its request needs a moment to reach the cluster.
-    await sleep(300);
+    await sleep(600);
     await kill(killed);
     const output = await shop.shown(`pulumi cancel --yes\n${line % 3 === 0 ? "npx quorum up" : up}`);
     if (output.includes("is adopted")) adoptions++;

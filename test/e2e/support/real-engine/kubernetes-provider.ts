@@ -3,7 +3,7 @@ import type { Provider } from "@pulumi/pulumi/provider/provider.js";
 import messages from "@pulumi/pulumi/proto/provider_pb.js";
 import server from "@pulumi/pulumi/provider/server.js";
 import { binaryPath } from "../../../../src/local/toolchain/programs.ts";
-import { isMapping, mapValues, present } from "../../../../src/plan/util/index.ts";
+import { isMapping, mapValues, present, withoutKeys } from "../../../../src/plan/util/index.ts";
 import { runProcess } from "../../../../src/system/process.ts";
 import { decode } from "../../../../src/engine/runtime/wire-format.ts";
 import { transferFields } from "../../../../src/engine/inventory/adopt.ts";
@@ -39,17 +39,20 @@ function which({ apiVersion, kind, metadata: { namespace, name } }: KubeObject):
   return [resource, name, ...(namespace === undefined ? [] : ["--namespace", namespace])];
 }
 
-/** With `STAND_IN_AWAITS_JOBS`, it waits as the real provider does, which is when a killed run leaves a Job that its state lacks. */
-async function awaitJob(job: KubeObject): Promise<void> {
-  if (process.env["STAND_IN_AWAITS_JOBS"] === "1" && specOf(job).suspend !== true)
-    await kubectl(["wait", ...which(job), "--for=condition=Complete", "--timeout=300s"]);
+/** With `STAND_IN_WAITS`, it waits as the real provider does, which is when a killed run leaves objects that its state lacks. */
+async function awaitReady(object: KubeObject): Promise<void> {
+  if (process.env["STAND_IN_WAITS"] !== "1") return;
+  const target = [...which(object), "--timeout=120s"];
+  if (object.kind === "Deployment") await kubectl(["rollout", "status", ...target]);
+  if (object.kind === "Job" && specOf(object).suspend !== true)
+    await kubectl(["wait", ...target, "--for=condition=Complete"]);
 }
 
 async function apply(properties: Properties): Promise<{ id: string; outs: Properties }> {
   const object = plain(properties);
   const flags = ["--server-side", "--force-conflicts", `--field-manager=${manager}`, "--validate=false"];
   const applied = await kubectl(["apply", ...flags, "--filename", "-", "--output", "json"], JSON.stringify(object));
-  if (object.kind === "Job") await awaitJob(object);
+  await awaitReady(object);
   const { generation, resourceVersion } = (JSON.parse(applied) as KubeObject).metadata;
   const { metadata } = properties;
   const isPlain = isMapping(metadata) && !(runtime.specialSigKey in metadata);
@@ -97,9 +100,12 @@ ConfigureRequest.deserializeBinary = (bytes) => {
   return request;
 };
 
+const asApplied = ({ metadata, ...object }: KubeObject): KubeObject =>
+  ({ ...object, metadata: withoutKeys(metadata, "generation", "resourceVersion") }) as KubeObject;
+
 const provider: Provider = {
   version: "4.34.2",
-  diff: (_id, _urn, olds: Properties, news: Properties) => Promise.resolve(diff(plain(olds), plain(news))),
+  diff: (_id, _urn, olds: Properties, news: Properties) => Promise.resolve(diff(asApplied(plain(olds)), plain(news))),
   create: async (_urn, inputs: Properties) => {
     if (!upserts && (await readLive(inputs)) !== undefined)
       throw new Error(`${plain(inputs).kind} "${idOf(plain(inputs))}" already exists`);

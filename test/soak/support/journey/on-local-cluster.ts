@@ -63,7 +63,7 @@ export class OnLocalCluster implements Fixture {
     if (existsSync(backend)) this.logIn();
   }
 
-  async create(): Promise<void> {
+  async create(beforeUp?: () => Promise<void>): Promise<void> {
     const { shop, site } = this;
     await this.#connect();
     await Promise.all([
@@ -73,6 +73,7 @@ export class OnLocalCluster implements Fixture {
     ]);
     await shop.shown("npx quorum init");
     shop.edit(this.#keys);
+    await beforeUp?.();
     await shop.commit();
     await shop.shown("npx quorum up");
     await shop.commit();

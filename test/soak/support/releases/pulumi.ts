@@ -9,6 +9,18 @@ interface Preview {
   readonly changeSummary: Readonly<Record<string, number>>;
 }
 
+/** Logs in, and creates the stack with its secrets. */
+export async function openBackend(fixture: OnLocalCluster, keyOfWeb = paymentKey): Promise<void> {
+  const { shop } = fixture;
+  fixture.logIn();
+  await shop.typed("pulumi stack select --create dev");
+  for (const key of secretKeys) {
+    const payment = key.includes(".web.") ? keyOfWeb : paymentKey;
+    const value = key.endsWith("PAYMENT_KEY") ? payment : databasePassword;
+    await shop.typed(`pulumi config set --secret --path quorum:${key} ${value}`);
+  }
+}
+
 export function moveToPulumi(step: Step, fixture: OnLocalCluster): void {
   const { shop } = fixture;
   const variables = () => shop.kubectl("get deployment/api -o 'jsonpath={..env[*].name}'");
@@ -19,13 +31,7 @@ export function moveToPulumi(step: Step, fixture: OnLocalCluster): void {
     await shop.shown("npx quorum up");
     // Pulumi keeps secrets in the stack file, and does not read those of the cluster.
     const keyOfWeb = (await shop.typed("npx quorum exec web -- printenv PAYMENT_KEY")).trim();
-    fixture.logIn();
-    await shop.typed("pulumi stack select --create dev");
-    for (const key of secretKeys) {
-      const payment = key.includes(".web.") ? keyOfWeb : paymentKey;
-      const value = key.endsWith("PAYMENT_KEY") ? payment : databasePassword;
-      await shop.typed(`pulumi config set --secret --path quorum:${key} ${value}`);
-    }
+    await openBackend(fixture, keyOfWeb);
     await shop.commit();
     const before = await uidsOf(shop, "jobs,replicasets");
     expect(await shop.json("up --engine cli")).toMatchObject({
