@@ -113,3 +113,18 @@ test("with backups and a receiver, someone is notified, and a dropped table come
   await expectOrders(50);
   expect(await shop.kubectl("get pods,events -A -o yaml")).not.toMatch(/OOMKilled|Evicted|Preempted|Insufficient/);
 });
+
+test("with the lines that init has suggested, the dashboards open at the output's URL, and only with their password", async () => {
+  const suggested = /# (?=ingress:$| {2}(hostname|tls|basicAuth):)/gm;
+  shop.write({ "Pulumi.prod.yaml": shop.read("Pulumi.prod.yaml").replaceAll(suggested, "") });
+  internet.setRecords({ "shop.example.com": [server.address], "dashboards.shop.example.com": [server.address] });
+  const [, setPassword] = /then run (npx quorum secret set .*)/.exec(shop.read("Pulumi.prod.yaml")) ?? [];
+  await shop.shown(`echo password-of-the-test | ${setPassword} --stack prod\n${up}`);
+  const url = new URL((await shop.typed("npx quorum output urls.dashboards --stack prod")).trim());
+  const get = (path: string, login: string) => shop.curl(`--location ${login} '${new URL(path, url).href}'`);
+  const [admin, query] = ["-u admin:password-of-the-test", "/dashboards/prometheus/api/v1/query?query=up"];
+  await expect.poll(() => get(url.pathname, admin), certificateWait).toContain("<html");
+  expect(await get(query, admin)).toContain('"__name__":"up"');
+  for (const path of [url.pathname, query, "/dashboards/data/", "/metrics", "/select/logsql/query?query=*"])
+    for (const login of ["", "-u admin:wrong"]) await expect(get(path, login), path).rejects.toThrow("error: 401");
+});

@@ -6,7 +6,6 @@ import { OnServers } from "../support/journey/on-servers.ts";
 import { Blog } from "../support/one-server/blog.ts";
 import { certificateSteps } from "../support/one-server/certificates.ts";
 import { colleagueStep } from "../support/one-server/colleague.ts";
-import { dashboardsStep } from "../support/one-server/dashboards.ts";
 import { fullDiskSteps } from "../support/one-server/full-disk.ts";
 import { lossSteps } from "../support/one-server/loss.ts";
 import { monitoringSteps } from "../support/one-server/monitoring.ts";
@@ -21,7 +20,7 @@ const lastRelease = "999bd35e";
 const [server, replacement] = [smallServer(1), smallServer(2)];
 const fixture = new OnServers({
   servers: [server, replacement],
-  names: ["staging", "blog", "www.blog", "own.blog", "edge", "www.edge", "pr-1.preview", "dashboards"],
+  names: ["staging", "blog", "www.blog", "own.blog", "edge", "www.edge", "pr-1.preview"],
   firstPackage: () => earlierArchive(lastRelease),
 });
 const story = { fixture, server, blog: new Blog() };
@@ -36,7 +35,6 @@ journey("one-server", fixture, (step) => {
     previewStep(step, story);
     monitoringSteps(step, story);
     routeSteps(step, story);
-    dashboardsStep(step, story);
   });
   describe("the server ages", () => {
     certificateSteps(step, story);
