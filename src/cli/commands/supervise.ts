@@ -119,6 +119,7 @@ async function superviseRun(run: Run, request: SupervisorRequest, { proceed, mes
     isUp: mode === "up",
     mayBeDown: mode === "preview",
     isPartial,
+    omitsUserCode: true,
     state: readState(request.config),
     proceed,
     stop: () => send({ stop: true }),

@@ -33,6 +33,8 @@ export interface PulumiRun {
   readonly mayBeDown: boolean;
   /** The output of `pulumi stack export`. @default the stack's workloads are found by their labels */
   readonly state?: string | undefined;
+  /** Whether the plan lacks the resources of the user's own code, whose objects in the state are then no removals. @default false */
+  readonly omitsUserCode?: boolean;
   /** Whether the program has further objects, which the session's program does not create. @default false */
   readonly isPartial?: boolean;
 }
@@ -117,11 +119,11 @@ async function planForPulumi(
   session: Session,
   stack: OpenStack,
   program: Pick<Evaluation, "resources" | "objects">,
-  { state, isPartial = false }: PulumiRun,
+  { state, isPartial = false, omitsUserCode = false }: PulumiRun,
 ): Promise<ChangePlan> {
   const { kubectl, home, inventory } = stack;
   const inState = (state === undefined ? [] : stateEntries(state, program)).filter(
-    ({ byUser }) => !(isPartial && byUser),
+    ({ byUser }) => !(omitsUserCode && byUser),
   );
   const labelled = inState.length > 0 ? [] : await findWorkloads(stack, program.objects);
   // Only services have their name as this label. Any other workload may be one of the program's further objects.

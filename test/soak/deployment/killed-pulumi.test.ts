@@ -48,14 +48,13 @@ async function release(number: number): Promise<void> {
   await shop.release(`release ${number}`, `INSERT INTO runs VALUES (${number})`);
 }
 
-const creating = (output: string): string[] =>
-  [...output.matchAll(/^ *\++ +(\S+ \S+) creating.*\(0s\) *$/gm)].map(([, name = ""]) => name);
+const creating = (output: string): string[] => [...new Set(output.match(/(?<=^ *\++ +)\S+ \S+(?= creating)/gm))];
 
 test('a release that is killed at any of its lines "creating" is deployed by the next run, and migrates once', async () => {
   await shop.sql("CREATE TABLE runs (release int)");
   await release(0);
   const lines = creating(await shop.shown(up)).length;
-  expect(lines).toBeGreaterThan(4);
+  expect(lines).toBeGreaterThan(5);
   let adoptions = 0;
   for (let line = 1; line <= lines; line++) {
     await release(line);
