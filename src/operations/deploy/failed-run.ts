@@ -7,7 +7,7 @@ import { NoResponseError } from "../../system/kube-api/api-error.ts";
 
 /** How a run has ended that did not succeed. */
 export interface RunEnd {
-  /** `unfinished`: nobody has seen the result of its write. `error`: it has ended outside the write. */
+  /** `unfinished`: no one has seen the result of its write. `error`: it has ended outside the write. */
   readonly kind: "failed" | "unfinished" | "error";
   /** What serves now, and then what stays changed. */
   readonly state: readonly string[];

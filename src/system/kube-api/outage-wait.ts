@@ -7,7 +7,7 @@ const scope: { current?: OutageWait | undefined } = {};
 
 export const outageWait = (): OutageWait | undefined => scope.current;
 
-/** A clock in milliseconds that stands still while the cluster does not answer: pods that nobody can see must not run out of time. */
+/** A clock in milliseconds that stands still while the cluster does not answer: pods that no one can see must not run out of time. */
 export const connectedTime = (): number => performance.now() - (scope.current?.milliseconds ?? 0);
 
 /** Until it is disposed, requests without a timeout of their own wait for a cluster that does not answer, and the user is told so. */

@@ -38,7 +38,7 @@ async function saveRemainingSecrets(run: WrittenRun): Promise<void> {
   });
 }
 
-/** Records a failed release. A result that nobody has seen stays "unfinished". */
+/** Records a failed release. A result that no one has seen stays "unfinished". */
 async function recordFailure(run: WrittenRun, cause: Error): Promise<FailedRun> {
   const { release, stack, log } = run;
   const name = release?.isNew === true ? releaseName(release.release) : "the deployment";

@@ -56,7 +56,7 @@ export function pulumiCommandSteps(step: Step, { shop, site }: OnLocalCluster): 
     expect(await shop.shown("pulumi preview --expect-no-changes")).not.toContain("outside Pulumi");
   });
 
-  step("the guide: --target does not leave out a migration unannounced", async () => {
+  step("the guide: --target does not skip a migration unannounced", async () => {
     await shop.release("targeted", "CREATE TABLE IF NOT EXISTS targeted ()");
     const targets = `--target '${await urnOf("web-image")}' --target '${await urnOf("web-deployment")}'`;
     expect(await shop.shown(`pulumi preview ${targets}`)).toContain("leaves out the migration migrate");
