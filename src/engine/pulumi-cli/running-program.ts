@@ -1,4 +1,4 @@
-import { list } from "../../plan/util/index.ts";
+import { count, list } from "../../plan/util/index.ts";
 import type { ProgramMessage } from "../../program/supervisor.ts";
 import { ExitError } from "../../system/errors.ts";
 import type { Deployer, WriteOptions, Written } from "../engine.ts";
@@ -27,6 +27,9 @@ export interface RunningProgram extends PulumiRun {
   readonly stop: () => void;
   readonly messages: AsyncIterable<ProgramMessage>;
 }
+
+/** A stack that has moved to another cluster lacks all its objects. */
+const namedObjects = 10;
 
 /** Plans the run of a program, and lets it continue. Its write is Pulumi's, which ends as in quorum's own `up` of the Pulumi CLI. */
 export function runningDeployer(session: Session, program: RunningProgram): Deployer<PulumiPlan> {
@@ -57,11 +60,15 @@ function reportFindings(
   const reverts = isAllStale || defaultsOfValues(config.values).revertsUnderPulumi;
   const drifted = state === undefined ? [] : driftedObjects(state, cluster.plan);
   const fix = `npx quorum up --stack ${config.stack}`;
-  for (const each of drifted)
+  for (const each of drifted.slice(0, namedObjects))
     log(
       reverts && each.change.live !== undefined
         ? `warning: ${describeDrift(each)}; pulumi up reverts that`
         : `warning: ${describeDrift(each)}, and pulumi up does not restore it; run ${fix}`,
+    );
+  if (drifted.length > namedObjects)
+    log(
+      `warning: ${count(drifted.length - namedObjects, "more object")} changed outside Pulumi; to restore all, run ${fix}`,
     );
   const adopts = state !== undefined && unrecorded.length > 0 && mayAdopt(state, plan);
   if (adopts) log(adoptionLine(unrecorded));
@@ -110,7 +117,10 @@ async function superviseProgram(
     ...missing.map((object) => `${describe(identityOf(object))} is missing`),
     ...unchanged.map((object) => `${describe(identityOf(object))} is not as the stack file has it`),
   ];
-  const shown = gaps.length > 6 ? [...gaps.slice(0, 5), `${gaps.length - 5} more objects differ`] : gaps;
+  const shown =
+    gaps.length > namedObjects + 1
+      ? [...gaps.slice(0, namedObjects), `${gaps.length - namedObjects} more objects differ`]
+      : gaps;
   if (gaps.length > 0)
     session.log(
       `warning: after this run, ${list(shown)}, because of --target or a change that Pulumi's state lacks; to deploy all, run npx quorum up --stack ${session.config.stack}`,
