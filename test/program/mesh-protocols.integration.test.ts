@@ -20,7 +20,7 @@ describe("ports of services in a mesh", () => {
   const services = {
     web: { image: "nginx:1.29", port: 8080 },
     db: { image: "postgres:18" },
-    named: { image: "docker.io/library/mysql:9", ports: { sql: 3307, x: 33060 } },
+    named: { image: "docker.io/library/mysql:9", port: 3307, ports: { sql: 3307, x: 33060 } },
     outside: { image: "redis:8", mesh: false },
     flow: { image: "temporalio/auto-setup:1.29" },
     own: { image: "memcached:1", protocol: "http" },

@@ -29,6 +29,7 @@ beforeAll(async () => {
         image: "rabbitmq:3",
         kind: "StatefulSet",
         replicas: 3,
+        port: 5672,
         ports: { amqp: 5672, management: 15672 },
         env: { RABBITMQ_NODENAME: "rabbit@$(POD_NAME).broker-peers", RABBITMQ_USE_LONGNAME: true },
         secrets: {
