@@ -131,6 +131,7 @@ function fit(base: Sections, places: readonly ValuePath[]): { marked: Marked; re
       if (own !== undefined && text === notSecret) refused.push(own.place);
       return own === undefined ? nearest(key, marked) : [own.place];
     });
+    if (dropped.length === 0) throw new Error(`the sample is invalid: ${JSON.stringify(problems)}`);
     left = left.filter((place) => !dropped.includes(place));
   }
 }
@@ -233,7 +234,10 @@ it("no encrypted value appears in plain text in a resource or an output, at any 
   const plain: string[] = [];
   let left = allPlaces();
   const dnsPods = [{ namespace: "dns", labels: { app: "dns" } }];
-  for (const base of [samples(), { ...samples(), controlPlane: { mode: "existing", context: "kind", dnsPods } }]) {
+  const existing = { ...samples(), controlPlane: { mode: "existing", context: "kind", dnsPods } };
+  // A password for the dashboards excludes TLS inside the monitoring.
+  const withoutTls = { ...samples(), monitoring: { ...samples()["monitoring"], tls: undefined } };
+  for (const base of [samples(), existing, withoutTls]) {
     // Some are mutually exclusive, and are tried in the next round.
     for (let tried = Infinity; left.length < tried;) {
       tried = left.length;
@@ -314,7 +318,10 @@ function samples(): Sections {
       alertmanager: { ...alertmanager, deadMansSwitch: { url: "https://watch.example.com" } },
       grafana: { ...grafana, datasources: [{ name: "shop", type: "postgres", url: "db.example.com:5432" }] },
       loki: { s3: { endpoint: "https://s3.example.com", bucket: "logs" }, expose: { port: 3100 } },
-      dashboards: { ...monitoring["dashboards"], ingress: { hostname: "dashboards.example.net" } },
+      dashboards: {
+        ...monitoring["dashboards"],
+        ingress: { hostname: "dashboards.example.net", tls: {} },
+      },
     },
   };
 }
