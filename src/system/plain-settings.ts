@@ -44,3 +44,16 @@ const baseName = (name: string): string =>
     .toLowerCase()
     .replace(/([_-](db|user))+$/, "")
     .replace(/[ _-]/g, "");
+
+const settingNames = [
+  /(^|_)(ENV|ENVIRONMENT|MODE|TZ|TIME_?ZONE|LANG|LANGUAGE(_CODE)?|LOCALE|LC_ALL|REGION|DEBUG|ENABLED|DISABLED)$/i,
+  /(^|_|LOG)LEVEL$/i,
+  /(^|_|^PG)(HOST(NAME)?|PORT|DB|DATABASE|SCHEMA)$/i,
+  /(^|_)(DB|DATABASE|POSTGRES(QL)?|PG|MYSQL|MARIADB|MONGO(DB)?|ROOT)_?(NAME|USER(NAME)?)$/i,
+  /^((APP|PROJECT|SERVICE|SITE)_NAME|(USE|ENABLE|DISABLE)_\w+)$/i,
+  composeVariable,
+];
+
+/** Whether a variable is a plain setting by its name alone, so that a mask of its value would only garble a log, and reveal that value. */
+export const isSettingName = (name: string): boolean =>
+  settingNames.some((pattern) => pattern.test(name)) && !/PASS|PWD|SECRET|TOKEN|KEY|CREDENTIAL/i.test(name);

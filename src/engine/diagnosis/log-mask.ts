@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
-import { isKnownSetting } from "../../system/plain-settings.ts";
+import { isSettingName } from "../../system/plain-settings.ts";
 import { secretMask } from "../../system/secret-values.ts";
 import { type Kubectl, ApiError } from "../kubernetes/kubectl.ts";
 import { referredFiles } from "../kubernetes/last-good.ts";
@@ -10,15 +10,14 @@ import type { KubeObject } from "../runtime/objects.ts";
 export async function logMask(kubectl: Kubectl, pod: KubeObject): Promise<((log: string) => string) | undefined> {
   const referred = referredFiles({ spec: podSpecOf(pod) }, pod.metadata.namespace);
   const wanted = referred.filter(({ kind }) => kind === "Secret");
-  const appNames = [pod.metadata.labels?.["app"], pod.metadata.namespace].filter((name) => name !== undefined);
   try {
-    const values = (wanted.length === 0 ? [] : await kubectl.get(wanted))
+    const entries = (wanted.length === 0 ? [] : await kubectl.get(wanted))
       .flatMap((secret) => Object.entries((secret["data"] ?? {}) as Record<string, string>))
-      .map(([name, value]) => [name, Buffer.from(value, "base64").toString().trim()] as const)
-      // A setting such as NODE_ENV=production is often among the secrets, and its value is part of many paths and messages.
-      .flatMap(([name, value]) => (isKnownSetting(name, value, appNames) ? [] : value));
+      .map(([name, value]) => [name, Buffer.from(value, "base64").toString().trim()] as const);
+    // A setting such as NODE_ENV or DB_NAME is often among the secrets, and its value is part of many paths and messages.
+    const values = entries.flatMap(([name, value]) => (isSettingName(name) ? [] : value));
     // A driver prints the password of a connection string on its own.
-    const passwords = values.flatMap((value) => /:\/\/[^\s/:@]*:([^\s@]+)@/.exec(value)?.[1] ?? []);
+    const passwords = entries.flatMap(([, value]) => /:\/\/[^\s/:@]*:([^\s@]+)@/.exec(value)?.[1] ?? []);
     const mask = secretMask([...values, ...passwords]);
     return (log) => mask(plainText(log));
   } catch (error) {

@@ -145,7 +145,12 @@ describe("a crash", () => {
   test.each([
     ["NODE_ENV", "production", "production"],
     ["DB_USER", "web_db", "web_db"],
-    ["DB_USER", "AKIASESAME", "[secret]"],
+    ["DB_NAME", "orders", "orders"],
+    ["POSTGRES_DB", "x7Kq92Lm", "x7Kq92Lm"],
+    ["AWS_ACCESS_KEY_ID", "AKIASESAME", "[secret]"],
+    ["SMTP_USER", "AKIASESAME", "[secret]"],
+    ["KEY_HOST", "orders", "[secret]"],
+    ["PAYMENT_KEY", "orders", "[secret]"],
     ["DB_PASSWORD", "production", "[secret]"],
   ])("with the secret %s=%s is quoted with %s", async (secretKey, secret, shown) => {
     expect(await crash(`File /srv/${secret}/app.py`, { secretKey, secret })).toContain(`/srv/${shown}/app.py`);
