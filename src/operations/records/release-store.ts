@@ -19,7 +19,7 @@ import {
 const keptReleases = 20;
 const deleteSeconds = 60;
 
-const selectorOf = ({ stack, owner }: ReleaseOwner): string => `${releaseLabel}=${stack},${ownerLabel}=${owner}`;
+export const selectorOf = ({ stack, owner }: ReleaseOwner): string => `${releaseLabel}=${stack},${ownerLabel}=${owner}`;
 
 /** A stack whose repository may have no ID yet, and then no releases. */
 export interface StackId {

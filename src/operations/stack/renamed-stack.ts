@@ -2,12 +2,14 @@ import { existsSync, renameSync } from "node:fs";
 import { basename } from "node:path";
 import { recordFile, stackFile } from "../../config/stack-paths.ts";
 import { unmarkPulumiStack } from "../../engine/inventory/engine-record.ts";
+import { recordsNamespace } from "../../engine/kubernetes/kubectl.ts";
 import { renamedMessage } from "../../program/cluster/other-stack.ts";
 import {
   createRelease,
   deleteReleases,
   listReleases,
   readableReleases,
+  selectorOf,
   storeApp,
   withApps,
 } from "../records/release-store.ts";
@@ -54,9 +56,14 @@ export async function moveReleases({ stack, formerName, options, log }: Run): Pr
     { stack: stack.name, owner },
   ];
   const [stored, taken] = await Promise.all([listReleases(kubectl, from), listReleases(kubectl, to)]);
-  const numbers = new Set(readableReleases(taken).map(({ number }) => number));
+  const times = new Map(readableReleases(taken).map(({ number, time }) => [number, time]));
+  const other = readableReleases(stored).find(({ number, time }) => (times.get(number) ?? time) !== time);
+  if (other !== undefined)
+    throw new Error(
+      `no object was changed: an earlier stack ${stack.name} has left a release ${other.number}, and so has ${formerName}; delete those of the earlier stack with kubectl delete configmaps -n ${recordsNamespace()} -l ${selectorOf(to)}`,
+    );
   for (const release of await withApps(kubectl, from, readableReleases(stored))) {
-    if (numbers.has(release.number)) continue;
+    if (times.has(release.number)) continue;
     await storeApp(kubectl, to, release);
     await createRelease(kubectl, to, release);
   }
