@@ -5,6 +5,7 @@ import type { DeletionSummary } from "./inventory/delete-data.ts";
 import type { StackHome } from "./inventory/stack-home.ts";
 import type { Kubectl, KubectlTarget } from "./kubernetes/kubectl.ts";
 import type { ChangePlan } from "./planner/changes.ts";
+import type { NotReadyError } from "./rollout/not-ready.ts";
 import type { DesiredObject, KubeObject } from "./runtime/objects.ts";
 import type { ReleaseHistory, RolloutRecord } from "./session/release-history.ts";
 
@@ -111,7 +112,7 @@ export interface WriteOptions {
   readonly onApplied?: ((outputs: unknown) => Promise<void>) | undefined;
 }
 
-/** The result of a write that has succeeded. */
+/** The result of a write that has left all objects as the program has them. */
 export interface Written {
   readonly outputs: Outputs;
   /** Undefined if no objects were compared. */
@@ -120,4 +121,6 @@ export interface Written {
   readonly isPartial?: boolean;
   /** The copies of policies that keep the connections of old pods open. @default none */
   readonly oldConnections?: readonly KubeObject[];
+  /** The failure of the changed workloads that were down before, for which nothing is undone. @default none */
+  readonly stillDown?: NotReadyError | undefined;
 }

@@ -35,7 +35,7 @@ import { createTraffic } from "./traffic.ts";
 import { objectTransformations } from "./transformations.ts";
 import { logWarnings } from "./warnings.ts";
 import { markUserComponents } from "./user-components.ts";
-import { annotateForRun, givenFindings, keepClaimOrders } from "./run-findings.ts";
+import { annotateForRun, givenFindings, keepClaimOrders, keepOverrides } from "./run-findings.ts";
 import { reportProgram } from "./arguments/report.ts";
 import { awaitDependencies, declareRecord, mergeConfig } from "./arguments/program-config.ts";
 import { createProvider } from "./cluster/cluster-provider.ts";
@@ -109,7 +109,7 @@ async function declareStack(options: DeployOptions, supervisor: Supervisor | und
   for (const transformation of objectTransformations(context, { services, patches, secrets }))
     pulumi.runtime.registerStackTransformation(transformation);
   if (isPulumiEngine())
-    for (const transformation of [annotateForRun(findings), keepClaimOrders(findings)])
+    for (const transformation of [annotateForRun(findings), keepClaimOrders(findings), keepOverrides(findings)])
       pulumi.runtime.registerStackTransformation(transformation);
   if (supervisor !== undefined) pulumi.runtime.registerStackTransformation(supervisor.transform);
   const platform = await createObjects({ ...context, config: withProgramValues(context.config, options) });

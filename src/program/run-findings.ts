@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { change } from "../../components/platform/managed-labels.ts";
 import type { Metadata } from "../plan/cluster/index.ts";
-import { parseJson } from "../plan/util/index.ts";
+import { parseJson, valueAt } from "../plan/util/index.ts";
 import { withClaimOrder } from "../plan/workloads/index.ts";
 
 /** An annotation whose new value makes Pulumi apply an object again, although its state shows no change. */
@@ -11,6 +11,8 @@ export const reappliedAnnotation = "quorum.dev/reapplied";
 export interface RunFindings {
   /** They tell the provider to write an object, or not to wait for it. */
   readonly annotations?: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  /** The fields of `spec` that `scale` or `job suspend` has set, by `KIND/NAMESPACE/NAME`. */
+  readonly overrides?: Readonly<Record<string, object>>;
   /** The names of the claim templates of running StatefulSets, if the program has them in another order. */
   readonly claimOrders?: Readonly<Record<string, readonly string[]>>;
   /** Whether objects of the stack exist that Pulumi's state lacks, which the provider would refuse to create. @default false */
@@ -40,6 +42,28 @@ export function annotateForRun({ annotations: all = {} }: RunFindings): pulumi.R
       return { ...known, annotations: change(known.annotations ?? {}, (given) => ({ ...given, ...added })) };
     });
     return { props: { ...props, metadata: annotated }, opts };
+  };
+}
+
+export function keepOverrides({ overrides = {} }: RunFindings): pulumi.ResourceTransformation {
+  const kinds = new Set(Object.keys(overrides).map((key) => key.split("/")[0]));
+  return ({ type, props, opts }) => {
+    const { kind = "", metadata, spec } = props as ObjectProps;
+    if (!type.startsWith("kubernetes:") || !kinds.has(kind) || spec === undefined) return undefined;
+    const given = pulumi.output(metadata);
+    const fields = pulumi.all([given.apply((known) => known?.name), given.apply((known) => known?.namespace)]);
+    const names = Object.entries(overrides).flatMap(([key, own]) =>
+      key.startsWith(`${kind}/`) ? Object.keys(own) : [],
+    );
+    // Each field is an output of its own, so that an unknown image does not hide the others from a preview.
+    const kept = change(spec as pulumi.Input<Record<string, unknown>>, (known) => {
+      const valueOf = (field: string) =>
+        fields.apply(
+          ([name, namespace]) => valueAt(overrides, [`${kind}/${namespace}/${name}`, field]) ?? known[field],
+        );
+      return { ...known, ...Object.fromEntries(names.map((field) => [field, valueOf(field)])) };
+    });
+    return { props: { ...props, spec: kept }, opts };
   };
 }
 

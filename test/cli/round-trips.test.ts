@@ -33,8 +33,8 @@ async function farCluster() {
     api.resolve(await tlsApi("HTTP/2", delayed, { user: { exec: { apiVersion, command, interactiveMode: "Never" } } }));
   });
   const { settings, seen } = await api.promise;
-  const run = async (line: string, services: number, V = "1") => {
-    const service = { image, port: 8080, replicas: 1, env: { PORT: "8080", V } };
+  const run = async (line: string, services: number, V = "1", more = {}) => {
+    const service = { image, port: 8080, replicas: 1, env: { PORT: "8080", V }, ...more };
     const stack = {
       ...{ edition: 5, platform: "shared", controlPlane: { mode: "existing", ...settings.access } },
       services: Object.fromEntries(Array.from({ length: services }, (_, index) => [`web-${index}`, service])),
@@ -43,7 +43,10 @@ async function farCluster() {
     trips.clear();
     writeFileSync(log, "");
     const before = seen.requests.length;
-    const { code, text } = await runInClone(`${line} --stack live`, { "Pulumi.live.yaml": stack });
+    const { code, text } = await runInClone(`${line} --stack live`, {
+      "Pulumi.live.yaml": stack,
+      ".env": `KEY=key-${V}\n`,
+    });
     expect(code, text).toBe(0);
     const sessions = new Set(seen.requests.slice(before).map(({ socket }) => socket.remotePort));
     return { text, started: readFileSync(log, "utf8"), connections: sessions.size, trips: [...trips.values()] };
@@ -69,11 +72,22 @@ test("a changed variable and its rollback have few round trips", async () => {
   const { cluster, run } = await farCluster();
   await run("up", 1);
   for (const [line, count] of [
-    ["up", 27],
-    ["rollback", 28],
+    ["up", 28],
+    ["rollback", 29],
   ] as const) {
     cluster.settle();
     const { trips } = await run(line, 1, "2");
     expect(trips, trips.map((trip) => trip.slice(0, 4).join()).join("\n")).toHaveLength(count);
   }
+});
+
+test("a new secret has few round trips", async () => {
+  const { cluster, run } = await farCluster();
+  const more = { secrets: { env: { KEY: { secure: "unset" } } } };
+  await run("secret set --env-file .env", 1, "1", more);
+  await run("up", 1, "1", more);
+  cluster.settle();
+  const { trips, text } = await run("secret set --env-file .env", 1, "2", more);
+  expect(text).toContain("the pods run with the new value");
+  expect(trips, trips.map((trip) => trip.slice(0, 4).join()).join("\n")).toHaveLength(31);
 });

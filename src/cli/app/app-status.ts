@@ -13,6 +13,10 @@ import { allKinds, belongsTo, type LiveMember, type Member, readMembers } from "
 import { editedPaths } from "../../engine/inventory/kubectl-fields.ts";
 import { shortPath } from "../../engine/runtime/object-diff.ts";
 import type { Outline, OutlinedMember } from "../../operations/records/outline.ts";
+import { overrideOf } from "../../engine/kubernetes/overrides.ts";
+import { type NamedOverride, namedOverrides } from "../../operations/containment/override-lines.ts";
+import { isLongMigration, longMigrationLines } from "../../operations/jobs/long-migrations.ts";
+import { DataStatus } from "./data-status.ts";
 import { downNodes, strandedLines } from "./down-nodes.ts";
 import { readRoutes } from "../../engine/diagnosis/routes.ts";
 import { isPostgresCluster } from "../../plan/objects/index.ts";
@@ -37,10 +41,13 @@ export interface WorkloadStatus {
   readonly warnings?: readonly string[];
   /** The fields that were added or changed with kubectl, such as `env[DEBUG]`. @default none */
   readonly kubectlFields?: readonly string[];
+  /** What `scale`, `job suspend` and `maintenance on` have decided. @default nothing */
+  readonly overrides?: readonly NamedOverride[];
 }
 
 export interface StatusSettings {
   readonly kubectl: Kubectl;
+  readonly stack: string;
   readonly outline: Outline;
   /** Whether the user has named the members. */
   readonly isNamed: boolean;
@@ -70,15 +77,16 @@ interface UncheckedRow {
 }
 
 export async function readStatus(members: readonly OutlinedMember[], settings: StatusSettings): Promise<AppStatus> {
-  const { kubectl, outline, isNamed, checksAll, nodeSeconds } = settings;
+  const { kubectl, stack, outline, isNamed, checksAll, nodeSeconds } = settings;
   const evidence = new Evidence(kubectl, new Map(), nodeSeconds);
   const services = new Map(
     outline.members
       .toReversed()
       .flatMap(({ kind, name, namespace }) => (kind === "service" ? [[name, namespace] as const] : [])),
   );
-  const [live, clusters, routes, ownNodes = []] = await Promise.all([
+  const [live, data, clusters, routes, ownNodes = []] = await Promise.all([
     readMembers(kubectl, members, allKinds, { managedFields: true }),
+    DataStatus.read(kubectl, members, stack),
     readPostgresClusters(kubectl, members),
     readRoutes(
       kubectl,
@@ -97,18 +105,43 @@ export async function readStatus(members: readonly OutlinedMember[], settings: S
   const rowsOf = async (member: LiveMember & OutlinedMember): Promise<UncheckedRow[]> => {
     const { name, kind, pods } = member;
     const shown = [...shownWorkloads(member), ...clusters.filter((cluster) => belongsTo(member, cluster))];
+    const cronJob = member.workloads.find((each) => each.kind === "CronJob" && kind === "job");
+    const [lastRun] = kind === "job" ? shown : [];
+    const pending = data.pendingLine(member, lastRun);
+    const notes = (warnings: readonly string[], ...objects: readonly (KubeObject | undefined)[]) => {
+      const all = [...warnings, ...(pending === undefined ? [] : [pending])];
+      const overrides = namedOverrides(
+        objects.filter((object) => object !== undefined),
+        stack,
+      );
+      return {
+        ...(pending !== undefined && { state: "pending" }),
+        ...(all.length > 0 && { warnings: all }),
+        ...(overrides.length > 0 && { overrides }),
+      };
+    };
     if (shown.length === 0)
-      return isExpected(member) || member.workloads.length > 0 ? absent(member).map((row) => ({ row })) : [];
+      return isExpected(member) || member.workloads.length > 0
+        ? absent(member).map((row) => ({ row: { ...row, ...notes([], cronJob) } }))
+        : [];
     const rows = shown.map(async (workload, index): Promise<UncheckedRow> => {
       const subject = subjectOf(workload, services);
       const title = kind === "entry" ? `${name}/${workload.metadata.name}` : subject.name;
       const route = index === 0 ? routes.find((each) => each.name === member.route?.name) : undefined;
-      const [known, unfinished] = await Promise.all([
+      const longPod = pods.find((pod) => selects(workload, pod) && isLongMigration(pod));
+      const [known, unfinished, long = []] = await Promise.all([
         diagnose(workload, { evidence, pods, services }),
         restoreLines(kubectl, workload),
+        longPod && longMigrationLines(kubectl, longPod, stack),
       ]);
       const rowWith = (diagnosis: Diagnosis | undefined, databases: readonly string[]): WorkloadStatus => {
-        const warnings = [...databases, ...(route?.faults ?? [])];
+        const ofData = index === 0 ? data.emptyLines(member) : [];
+        const warnings = [
+          ...ofData,
+          ...databases,
+          ...(route?.faults ?? []),
+          ...(long.length === 0 ? [] : [long.join("\n")]),
+        ];
         const row = rowOf(workload, pods, diagnosis, unfinished);
         const stranded = ["ready", "paused", "done"].includes(row.state)
           ? []
@@ -122,8 +155,8 @@ export async function readStatus(members: readonly OutlinedMember[], settings: S
           kind,
           ...row,
           ...(stranded.length > 0 && { state: "node down", problems: [...stranded, ...row.problems] }),
-          ...(warnings.length > 0 && { warnings }),
-          ...kubectlFieldsOf(member.workloads.find((each) => each.kind === "CronJob" && kind === "job") ?? workload),
+          ...notes(warnings, cronJob ?? workload, route?.object),
+          ...kubectlFieldsOf(cronJob ?? workload, member),
         };
       };
       const check = async (): Promise<WorkloadStatus> => {
@@ -171,8 +204,10 @@ async function readDownNodes(
   );
 }
 
-function kubectlFieldsOf(workload: KubeObject): Pick<WorkloadStatus, "kubectlFields"> {
-  const kubectlFields = editedPaths(workload).map((path) => shortPath(workload, path));
+function kubectlFieldsOf(workload: KubeObject, member?: OutlinedMember): Pick<WorkloadStatus, "kubectlFields"> {
+  const isDecided = (overrideOf(workload) ?? unfinishedClaims(workload)) !== undefined;
+  const replicas = isDecided ? undefined : member?.replicas?.[workload.metadata.name];
+  const kubectlFields = editedPaths(workload, replicas).map((path) => shortPath(workload, path));
   return kubectlFields.length === 0 ? {} : { kubectlFields };
 }
 

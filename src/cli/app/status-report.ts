@@ -5,6 +5,7 @@ import type { CurrentRun } from "./current-run.ts";
 import type { CurrentUsage } from "./current-usage.ts";
 import type { ServiceMetrics } from "./service-metrics.ts";
 import { releaseLine, type ReleaseSummary } from "../../operations/releases/latest-release.ts";
+import { overrideLine } from "../../operations/containment/override-lines.ts";
 import { paint } from "../../system/terminal.ts";
 import { type Serving, servingLine } from "../../operations/records/release.ts";
 
@@ -83,13 +84,14 @@ function detailsOf({ workloads, warnings, watched = [], metrics, current }: Stat
     problems.flat().some((line) => line.endsWith(warning.replace(/.*; /, "").replace("quorum:", "")));
   return [
     ...problems,
+    workloads.flatMap(({ overrides = [] }) => overrides.map(overrideLine)),
     workloads.flatMap(({ name, kubectlFields }) =>
       kubectlFields === undefined ? [] : `${name} has ${list(kubectlFields)} from kubectl, not from the stack file`,
     ),
     [
       ...workloads.flatMap((workload) => workload.warnings ?? []),
       ...warnings.filter((warning) => !isNamed(warning)),
-    ].map((warning) => `warning: ${warning}`),
+    ].flatMap((warning) => `warning: ${warning}`.split("\n")),
     watched,
     [
       ...(metrics === undefined ? [] : metricLines(metrics, current !== undefined)),

@@ -2,6 +2,7 @@ import { serviceNamespaces } from "../../engine/diagnosis/cause.ts";
 import { refuseUnfinishedRestores } from "../../engine/inventory/data-guards.ts";
 import { readDelivery } from "../../engine/inventory/delivered.ts";
 import { servingKinds, specOf } from "../../engine/kubernetes/live-fields.ts";
+import { isStopped } from "../../engine/kubernetes/overrides.ts";
 import { restartWorkload } from "../../engine/kubernetes/restart.ts";
 import { waitUntilReady } from "../../engine/rollout/wait.ts";
 import { list } from "../../plan/util/index.ts";
@@ -47,6 +48,8 @@ function refuseWithoutPods({ name, kind, workloads }: LiveMember, stack: string)
   if (kind === "job") throw new Error(`${name} is a job; run it with npx quorum job run ${name} --stack ${stack}`);
   if (!workloads.some((workload) => servingKinds.has(workload.kind)))
     throw new Error(`${name} is not deployed; run npx quorum up --stack ${stack}`);
+  if (workloads.every(isStopped))
+    throw new Error(`${name} is stopped; start it with npx quorum scale ${name} reset --stack ${stack}`);
   if (workloads.every((workload) => specOf(workload).replicas === 0))
     throw new Error(`${name} is paused; raise services.${name}.replicas, and run npx quorum up --stack ${stack}`);
 }

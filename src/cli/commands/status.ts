@@ -9,6 +9,8 @@ import { linesAfter, type StatusReport, statusLines, type StatusTable, tableLine
 import { type Options, readWords } from "../options/options.ts";
 import { printLine } from "../../system/output.ts";
 import { readLatestRelease, servingOf, summaryOf } from "../../operations/releases/latest-release.ts";
+import { appliedMigrationLines } from "../../operations/releases/applied-migrations.ts";
+import { readableReleases } from "../../operations/records/release-store.ts";
 import { openRunningStack } from "../running/open-running.ts";
 import type { OutlinedMember } from "../../operations/records/outline.ts";
 import type { PrometheusEndpoint } from "../../program/cluster/prometheus-query.ts";
@@ -35,7 +37,13 @@ interface Reading {
 /** `npx quorum status`: what runs, and what is wrong with it. Exits with code 1 if it finds a problem. */
 export async function status(argv: string[]): Promise<number> {
   const { words, options } = readWords("status", argv);
-  const { outline, kubectl, id, latest } = await openRunningStack(options, requestSeconds).catch((error: unknown) => {
+  const {
+    outline,
+    kubectl,
+    id,
+    latest,
+    stored = [],
+  } = await openRunningStack(options, requestSeconds).catch((error: unknown) => {
     throw withDiskHint(error, options);
   });
   const { prometheus } = outline;
@@ -52,6 +60,11 @@ export async function status(argv: string[]): Promise<number> {
     const unrecorded = hasBuilds ? await findUnrecordedImages(kubectl, location, options.stack, release) : [];
     return { release: summaryOf(release), serving: servingOf(release, unrecorded) };
   };
+  const readApplied = async ({ release, serving }: Releases): Promise<string[]> => {
+    if (release?.result !== "failed" || serving === undefined || release.number !== latest?.number) return [];
+    const lines = await appliedMigrationLines(kubectl, readableReleases(stored), serving.number);
+    return lines.length === 0 ? [] : [lines.join("\n")];
+  };
   let alerts = { lines: [] as string[], until: 0 };
   const readAlerts = async (): Promise<string[]> => {
     if (!isNamed && performance.now() > alerts.until)
@@ -65,7 +78,7 @@ export async function status(argv: string[]): Promise<number> {
     const [release, currentRun, app] = await Promise.all([
       readReleases(),
       readCurrentRun(kubectl, id),
-      readStatus(members, { kubectl, outline, isNamed, checksAll, nodeSeconds: requestSeconds }),
+      readStatus(members, { kubectl, stack: options.stack, outline, isNamed, checksAll, nodeSeconds: requestSeconds }),
     ]);
     const releases = { ...release, currentRun };
     const due = dueOnNodes(app.ownNodes, options.stack);
@@ -75,8 +88,9 @@ export async function status(argv: string[]): Promise<number> {
     };
   };
   const complete = async (app: AppStatus, nodeLines: readonly string[], releases: Releases): Promise<StatusReport> => {
-    const [alertLines, { workloads, nodeWarnings }, metrics, watched, current] = await Promise.all([
+    const [alertLines, migrations, { workloads, nodeWarnings }, metrics, watched, current] = await Promise.all([
       readAlerts(),
+      readApplied(releases),
       app.checkPods(),
       only && prometheus && metricsOf(kubectl, prometheus, only),
       only &&
@@ -90,7 +104,7 @@ export async function status(argv: string[]): Promise<number> {
       ...(due.length > 0 && { due }),
       ...releases,
       workloads,
-      warnings: [...nodeWarnings, ...new Set(members.flatMap(({ warnings }) => warnings))],
+      warnings: [...migrations, ...nodeWarnings, ...new Set(members.flatMap(({ warnings }) => warnings))],
       ...metrics,
       ...(current && { current }),
       ...(watched?.length && { watched }),

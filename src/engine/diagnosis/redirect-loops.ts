@@ -42,6 +42,12 @@ export class TraefikClient implements AsyncDisposable {
     return (await this.#forward(startOf(url)))?.port;
   }
 
+  /** Requests a page, and follows no redirect. Undefined without an answer. */
+  async request(page: string): Promise<IncomingMessage | undefined> {
+    const port = await this.localPort(page);
+    return port === undefined ? undefined : requestPage(startOf(page), port);
+  }
+
   /** Follows redirects as a browser does, but only to the stack's hostnames. A page without an answer has no loop. */
   async findLoop(page: string): Promise<RedirectLoop | undefined> {
     const start = startOf(page);

@@ -18,6 +18,8 @@ export interface RouteState extends PublicRoute {
   readonly pendingSince?: number;
   /** Whether all that is missing are certificates that wait for a DNS record. */
   readonly awaitsDns?: boolean;
+  /** Undefined if it does not exist. */
+  readonly object?: KubeObject;
 }
 
 const tlsOf = (route: KubeObject): { secret: ObjectIdentity; hosts: string[] }[] =>
@@ -51,9 +53,9 @@ export async function readRoutes(kubectl: Kubectl, routes: readonly PublicRoute[
     if (object === undefined) return { ...route, faults: [`${unserved} does not exist; deploy the stack`] };
     const reason = kind === "Ingress" ? ingressFault(object) : httpRouteFault(object);
     if (reason === undefined)
-      return { ...route, faults: [], ...(secrets && (await checkSecrets(kubectl, object, secrets))) };
+      return { ...route, object, faults: [], ...(secrets && (await checkSecrets(kubectl, object, secrets))) };
     const pendingSince = Date.parse(String(object.metadata["creationTimestamp"]));
-    return { ...route, faults: [`${unserved} ${reason}`], pendingSince };
+    return { ...route, object, faults: [`${unserved} ${reason}`], pendingSince };
   });
   return Promise.all(states);
 }

@@ -7,6 +7,7 @@ import type { StackHome } from "../inventory/stack-home.ts";
 import { type InventoryEntry, inventoryObject, sameInventory, unionOf } from "../inventory/inventory.ts";
 import { keepClaims } from "../inventory/keep-claims.ts";
 import type { ApiError, Kubectl } from "../kubernetes/kubectl.ts";
+import { withCurrentOverrides } from "../kubernetes/overrides.ts";
 import { RefusedObjects } from "../kubernetes/object-requests.ts";
 import { type DesiredObject, describe, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
 import { deleteJob } from "../planner/failed-jobs.ts";
@@ -74,7 +75,8 @@ export async function applyPlan(
   }
   await waitForLeaving(plan, settings);
   // Before any setting changes, as the next run would not see that change if this one is interrupted.
-  for (const { failed } of plan.reruns ?? []) await deleteJob(kubectl, failed, settings.timeoutSeconds);
+  for (const { earlier } of plan.reruns ?? [])
+    if (earlier !== undefined) await deleteJob(kubectl, earlier, settings.timeoutSeconds);
   await takeOver(kubectl, plan.changes);
   await releaseReplicas(kubectl, plan.changes);
   const changes = new Map(plan.changes.map((change) => [change.desired, change]));
@@ -171,8 +173,11 @@ async function applyWave(
   stages: ReadonlyMap<string, string>,
   settings: ApplySettings,
 ): Promise<void> {
-  const objects = work.map(({ object }) => object);
-  const keys = new Map(work.map(({ object, desired }) => [object, desired.key]));
+  const objects = await withCurrentOverrides(
+    settings.kubectl,
+    work.map(({ object }) => object),
+  );
+  const keys = new Map(work.map(({ desired }, index) => [objects[index], desired.key]));
   const stageOf = (object: KubeObject) => stages.get(keys.get(object) ?? "") ?? "";
   const ends = performance.now() + settings.timeoutSeconds * 1000;
   let output = "";

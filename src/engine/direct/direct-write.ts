@@ -45,11 +45,11 @@ export async function write(session: Session, planned: DirectPlan, options: Writ
   if (isEmptyPlan(plan)) await awaitUnchanged(cluster, guard, outputs);
   else await applyPlan(plan, plan.waves, outputs, { kubectl, home, timeoutSeconds, guard, afterWave, applied, log });
   const objects = plan.changes.map(({ object }) => object);
-  const [oldConnections] = await Promise.all([findCopies(kubectl, objects), guard.finish()]);
+  const [oldConnections, stillDown] = await Promise.all([findCopies(kubectl, objects), guard.finish()]);
   const hasChanged = !isEmptyPlan(plan) || hostsChanged || images.some(({ built }) => built) || targets.length > 0;
   const summary = countChanges(plan);
   log(hasChanged ? summarize(summary) : nothingToChange(evaluation));
-  return { outputs: declared, summary, oldConnections };
+  return { outputs: declared, summary, oldConnections, stillDown };
 }
 
 /** An earlier run's change may only fail now. */

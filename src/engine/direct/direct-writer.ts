@@ -3,6 +3,7 @@ import type { ObjectChange } from "../planner/changes.ts";
 import type { RollbackWriter } from "../rollout/rollback-writer.ts";
 import { identityOf } from "../runtime/objects.ts";
 import { withContent } from "../kubernetes/last-good.ts";
+import { withCurrentOverrides } from "../kubernetes/overrides.ts";
 import { withTemplate } from "../kubernetes/live-fields.ts";
 
 /**
@@ -15,7 +16,8 @@ export function directWriter(
   timeoutSeconds: number,
 ): RollbackWriter {
   const desired = new LiveObjects(changes.map(({ object }) => object));
-  const apply: RollbackWriter["apply"] = async (objects) => void (await kubectl.apply(objects, { dryRun: false }));
+  const apply: RollbackWriter["apply"] = async (objects) =>
+    void (await kubectl.apply(await withCurrentOverrides(kubectl, objects), { dryRun: false }));
   return {
     apply,
     revert: async (workload, { template, files }) => {

@@ -1,4 +1,4 @@
-import { parseJson, valueAt } from "../../plan/util/index.ts";
+import { parseJson, present, valueAt, withoutKeys } from "../../plan/util/index.ts";
 import { stackLabel } from "../../../components/platform/stack-labels.ts";
 import { isOurs, type StackHome } from "./stack-home.ts";
 import type { InventoryEntry } from "./inventory.ts";
@@ -100,6 +100,21 @@ export function appliedFields(live: KubeObject): Record<string, unknown> {
       (entry) => isPulumi(entry) || (entry.manager === ourManager && entry.operation === "Apply"),
     ),
   );
+}
+
+/** A live object without its status, and without the fields that only others have set. Applying it changes nothing. */
+export function appliedPart(live: KubeObject): KubeObject {
+  const others = fieldsOf(managersOf(live).filter((entry) => !isPulumi(entry) && entry.manager !== ourManager));
+  const ours = appliedFields(live);
+  // A key that someone has edited by hand must still get its new value.
+  const own =
+    Object.keys(ours).length === 0 ? live : (withoutFields(live, { data: live["data"] }, others, ours) as KubeObject);
+  const { name, namespace } = live.metadata;
+  const { labels, annotations } = own.metadata;
+  return {
+    ...(withoutKeys(own, "status") as KubeObject),
+    metadata: { name, ...present({ namespace, labels, annotations }) },
+  };
 }
 
 /** Whether fields of an object belong to the Pulumi CLI's provider. */

@@ -1,7 +1,7 @@
-import { list } from "../../plan/util/index.ts";
+import { list, valueAt } from "../../plan/util/index.ts";
 import { twoAtATime } from "../../system/concurrency.ts";
 import { type Kubectl, ApiError } from "../kubernetes/kubectl.ts";
-import { servingKinds } from "../kubernetes/live-fields.ts";
+import { servingKinds, specOf } from "../kubernetes/live-fields.ts";
 import { diffObjects, shortPath } from "../runtime/object-diff.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 import { fieldsOf, type ManagedFields, managersOf, mergeFields } from "../kubernetes/managed-fields.ts";
@@ -61,13 +61,21 @@ const differingPaths = (live: KubeObject, other: KubeObject): string[] =>
 
 export const withoutKubectlFields = (live: KubeObject, desired: KubeObject): KubeObject => without(live, desired);
 
-/** Paths of the fields that kubectl has added or changed in a workload; needs neither the program nor permission to write. */
-export function editedPaths(live: KubeObject): string[] {
+/**
+ * Paths of the fields that kubectl has added or changed in a workload; needs neither the program nor permission to write.
+ *
+ * @param replicas those that it should have; undefined if the stack leaves them to an autoscaler
+ */
+export function editedPaths(live: KubeObject, replicas?: number): string[] {
   // The manager that created it also owns the defaults of the API server.
   const isEditor = (entry: ManagedFields) =>
     isKubectl(entry) &&
     Object.keys(select(entry.fieldsV1 ?? {}, { "f:spec": { "f:selector": {} } }, true)).length === 0;
-  return differingPaths(live, without(live, undefined, isEditor));
+  // `kubectl scale` writes a subresource.
+  const scales = ({ manager, fieldsV1 }: ManagedFields) =>
+    manager.startsWith("kubectl") && valueAt(fieldsV1, ["f:spec", "f:replicas"]) !== undefined;
+  const isScaled = replicas !== undefined && specOf(live).replicas !== replicas && managersOf(live).some(scales);
+  return [...(isScaled ? ["spec.replicas"] : []), ...differingPaths(live, without(live, undefined, isEditor))];
 }
 
 /** An object of the program, and the same in the cluster. */
@@ -115,9 +123,13 @@ export function takeKubectlFields(live: KubeObject): KubeObject {
 }
 
 /** `! web has env[DEBUG] from kubectl; up removes it`. Values are not shown, as they may be secrets. */
-export function kubectlFieldsLine(object: KubeObject, paths: readonly string[], isRemoved: boolean): string {
+export function kubectlFieldsLine(
+  object: KubeObject,
+  paths: readonly string[],
+  verb: "removes" | "reverts" | "keeps",
+): string {
   const name = `${servingKinds.has(object.kind) ? "" : `${object.kind} `}${object.metadata.name}`;
   const them = paths.length === 1 ? "it" : "them";
-  const outcome = isRemoved ? `up removes ${them}` : `up keeps ${them}, unless quorum:edition is 3 or later`;
+  const outcome = `up ${verb} ${them}${verb === "keeps" ? ", unless quorum:edition is 3 or later" : ""}`;
   return `! ${name} has ${list(paths.map((path) => shortPath(object, path)))} from kubectl; ${outcome}`;
 }

@@ -25,14 +25,14 @@ const nameOf = ({ kind, namespace, name }: ObjectIdentity): string =>
 const appOf = (object: KubeObject): string | undefined => object.metadata.labels?.["app"] ?? appOfPolicy(object);
 
 /** The changes of a plan by service and job: `~ web: new image, replicas 2 → 3`. */
-export function appLines({ changes, removals, reruns: failed = [] }: ChangePlan): string[] {
+export function appLines({ changes, removals, reruns: repeated = [] }: ChangePlan): string[] {
   const created = changes.filter(({ action }) => action === "create").map(({ object }) => object);
   const deleted = deletedOf(removals);
   const isRunOf = (job: KubeObject, { kind, name }: ObjectIdentity) =>
     job.kind === "Job" &&
     kind === "Job" &&
     (name === job.metadata.name || withoutJobHash(name) === job.metadata.labels?.[jobLabel]);
-  const earlier = [...deleted, ...failed.map((rerun) => identityOf(rerun.failed))];
+  const earlier = [...deleted, ...repeated.map((rerun) => identityOf(rerun.earlier ?? rerun.desired.object))];
   const reruns = created.filter((job) => earlier.some((entry) => isRunOf(job, entry)));
   const adopted = changes.filter(({ action }) => action === "adopt").length;
   return [

@@ -21,6 +21,7 @@ import {
 } from "../inventory/inventory.ts";
 import type { UnchangedCache } from "../kubernetes/unchanged-cache.ts";
 import { type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
+import { withOverride } from "../kubernetes/overrides.ts";
 import { type DesiredObject, identityOf, keyOf, type KubeObject, type ObjectIdentity } from "../runtime/objects.ts";
 import { type Refusal, refusalError } from "../kubernetes/rejections.ts";
 import type { Target } from "../targets.ts";
@@ -64,7 +65,9 @@ export interface ChangePlan {
   readonly replaced?: readonly KubeObject[];
   /** Claims that a removed StatefulSet created, and that the program now has as objects. @default none */
   readonly adopted?: readonly DesiredObject[];
-  /** Failed jobs that run again. Their Jobs are among `changes` as new ones, and must be deleted first. @default none */
+  /** The live claims of the databases that the stack migrates. @default none */
+  readonly migratedClaims?: readonly KubeObject[];
+  /** Jobs that run again. Their Jobs are among `changes` as new ones, and must be deleted first. @default none */
   readonly reruns?: readonly Rerun[];
 }
 
@@ -215,7 +218,7 @@ export function candidateOf(desired: DesiredObject, live: KubeObject | undefined
     (object: unknown, path) => keepLive(object, withoutGeneratedLabels(live), parsePath(path)),
     withLiveClaimOrder(desired.object, live),
   ) as KubeObject;
-  const object = leavesReplicas(desired) ? withoutReplicas(kept) : kept;
+  const object = withOverride(leavesReplicas(desired) ? withoutReplicas(kept) : kept, live);
   // If quorum still owns `replicas`, it hands the field over before omitting it, which a dry run cannot show.
   const handedOver = leavesReplicas(desired) && claimsReplicas(live) ? withLiveReplicas(object, live) : object;
   return { desired, live, object, dryRun: fillUnknowns(handedOver, live) as KubeObject };

@@ -14,14 +14,17 @@ import { appOfPolicy } from "./connection-lines.ts";
 import { withoutGeneratedFields } from "./one-off.ts";
 
 /**
- * A failed Job of the platform, or a one-off job that has failed with other settings than it has now. A Job is immutable, so it is
- * deleted and created again.
+ * A failed Job of the platform, a one-off job that has failed with other settings than it has now, or a migration whose database has other
+ * data by now. A Job is immutable, so it is deleted and created again.
  */
 export interface Rerun {
   /** Its name in `quorum:jobs`; undefined for a Job of the platform. */
   readonly name: string | undefined;
-  readonly failed: KubeObject;
+  /** Undefined if its TTL has deleted it. */
+  readonly earlier: KubeObject | undefined;
   readonly desired: DesiredObject;
+  /** Set for a migration that has succeeded: the databases whose data were replaced since. */
+  readonly replacedData?: readonly string[];
 }
 
 /**
@@ -35,11 +38,11 @@ export async function findReruns(kubectl: Kubectl, changes: readonly ObjectChang
     // A rollback suspends Jobs.
     if (object.kind !== "Job" || specOf(object).suspend === true) return [];
     if (name === undefined)
-      return live !== undefined && isPlatformJob(object) && hasFailed(live) ? [{ name, failed: live, desired }] : [];
+      return live !== undefined && isPlatformJob(object) && hasFailed(live) ? [{ name, earlier: live, desired }] : [];
     const failed = live ?? (isUnnamed(object) ? await latestRun(kubectl, object, name) : undefined);
     if (failed === undefined || !hasFailed(failed)) return [];
     const hasChanged = settingChanges(object, changes).length > 0 || (await differs(kubectl, object, failed));
-    return hasChanged ? [{ name, failed, desired }] : [];
+    return hasChanged ? [{ name, earlier: failed, desired }] : [];
   });
   return (await Promise.all(found)).flat();
 }
@@ -56,7 +59,11 @@ const isPlatformJob = (job: KubeObject): boolean =>
 export const isUnnamed = ({ metadata }: KubeObject): boolean =>
   metadata.name === provisionalJobName(metadata.labels?.[jobLabel] ?? "");
 
-async function latestRun(kubectl: Kubectl, { metadata }: KubeObject, job: string): Promise<KubeObject | undefined> {
+export async function latestRun(
+  kubectl: Kubectl,
+  { metadata }: KubeObject,
+  job: string,
+): Promise<KubeObject | undefined> {
   const selection = { namespace: metadata.namespace ?? "default", labels: `${jobLabel}=${job}` };
   // After a failed deployment, the Job that succeeded before it still exists.
   return newestFirst(await kubectl.list("jobs", selection, { managedFields: true }))[0];
@@ -107,8 +114,15 @@ export async function deleteJob(kubectl: Kubectl, job: KubeObject, timeoutSecond
 /**
  * Runs a Job that is not active again, under the same name, so that the next `up` finds it done. It keeps the field manager, so that the
  * engine or GitOps tool can still update it.
+ *
+ * @param more further fields of its `spec`
  */
-export async function repeatJob(kubectl: Kubectl, earlier: KubeObject, timeoutSeconds: number): Promise<void> {
+export async function repeatJob(
+  kubectl: Kubectl,
+  earlier: KubeObject,
+  timeoutSeconds: number,
+  more: object = {},
+): Promise<void> {
   const { apiVersion, kind } = earlier;
   const { name, namespace = "default", labels = {} } = earlier.metadata;
   const annotations = withoutKeys(annotationsOf(earlier), lastLinesAnnotation);
@@ -118,7 +132,7 @@ export async function repeatJob(kubectl: Kubectl, earlier: KubeObject, timeoutSe
     "suspend",
     ...(isPlatformJob(earlier) ? ["activeDeadlineSeconds"] : []),
   );
-  const job = { apiVersion, kind, metadata: { name, namespace, labels, annotations }, spec };
+  const job = { apiVersion, kind, metadata: { name, namespace, labels, annotations }, spec: { ...spec, ...more } };
   await deleteJob(kubectl, earlier, timeoutSeconds);
   const [manager = "quorum"] = appliersOf(earlier);
   await kubectl.apply([job], { dryRun: false, manager });

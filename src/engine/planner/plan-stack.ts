@@ -7,12 +7,13 @@ import { type Session, unchangedCache } from "../session/session.ts";
 import type { Wave } from "../runtime/waves.ts";
 import { type ChangePlan, type ObjectChange, planChanges, type PulumiStack } from "./changes.ts";
 import { findReruns } from "./failed-jobs.ts";
+import { findOutdated, readClaims } from "./outdated-migrations.ts";
 import { defaultsOfValues } from "../../config/schema/editions.ts";
 import { isRollback } from "../../config/rollback-run.ts";
 import { refuseRejectedPasswords } from "./rejected-passwords.ts";
 import { refuseTakenRoutes } from "./taken-routes.ts";
 
-/** Plans the changes of a session's objects, including the fields that kubectl added to them and the failed jobs that run again. Changes nothing. */
+/** Plans the changes of a session's objects, including the fields that kubectl added to them and the jobs that run again. Changes nothing. */
 export async function planStack(
   session: Session,
   kubectl: Kubectl,
@@ -20,6 +21,9 @@ export async function planStack(
   waves: readonly Wave[],
   pulumi?: PulumiStack,
 ): Promise<ChangePlan> {
+  const { migrations = new Map() } = session;
+  const reading = readClaims(kubectl, migrations);
+  reading.catch(() => undefined);
   const plan = await planChanges(
     kubectl,
     home,
@@ -35,7 +39,13 @@ export async function planStack(
   await refuseRejectedPasswords(session, kubectl, waves, plan);
   const found = await findKubectlFields(kubectl, plan.changes);
   const areRemoved = defaultsOfValues(session.config.values).removesKubectlFields;
-  const reruns = await findReruns(kubectl, plan.changes);
+  const migratedClaims = await reading;
+  const reruns = (
+    await Promise.all([
+      findReruns(kubectl, plan.changes),
+      findOutdated(kubectl, plan.changes, migrations, migratedClaims),
+    ])
+  ).flat();
   const changes = plan.changes.map((change): ObjectChange => {
     const { desired } = change;
     if (reruns.some((rerun) => rerun.desired === desired))
@@ -44,7 +54,7 @@ export async function planStack(
     if (paths === undefined) return change;
     return { ...change, kubectlFields: { paths, areRemoved }, ...(areRemoved && { action: "update" }) };
   });
-  return { ...plan, changes: await hideFormerSecrets(session, kubectl, changes), reruns };
+  return { ...plan, changes: await hideFormerSecrets(session, kubectl, changes), reruns, migratedClaims };
 }
 
 async function hideFormerSecrets(

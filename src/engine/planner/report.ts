@@ -1,4 +1,4 @@
-import { count } from "../../plan/util/index.ts";
+import { count, list } from "../../plan/util/index.ts";
 import { deletedOf } from "../inventory/removals.ts";
 import type { ChangePlan } from "./changes.ts";
 import { showChange } from "../runtime/object-diff.ts";
@@ -7,7 +7,8 @@ import type { ImageResult } from "../images/image.ts";
 import { describe, identityOf } from "../runtime/objects.ts";
 import type { Evaluation } from "../session/session.ts";
 import type { Counts } from "../engine.ts";
-import { kubectlFieldsLine } from "../inventory/kubectl-fields.ts";
+import { specOf } from "../kubernetes/live-fields.ts";
+import { editedPaths, kubectlFieldsLine } from "../inventory/kubectl-fields.ts";
 import { isConcise } from "../../system/progress.ts";
 import { appLines } from "./app-lines.ts";
 
@@ -29,7 +30,7 @@ export function summarize({ created, changed, deleted, unchanged }: Counts, toBe
 
 /** What a plan changes: by service, or with --verbose by object. */
 export function changeLines(plan: ChangePlan): string[] {
-  return [...(isConcise() ? appLines(plan) : objectLines(plan)), ...kubectlFieldsLines(plan)];
+  return [...(isConcise() ? appLines(plan) : objectLines(plan)), ...noteLines(plan)];
 }
 
 /** One line for each created, changed or deleted object; unchanged ones are omitted. */
@@ -49,10 +50,22 @@ export function objectLines(plan: ChangePlan): string[] {
   return lines;
 }
 
-export function kubectlFieldsLines({ changes }: ChangePlan): string[] {
-  return changes.flatMap(({ object, kubectlFields: found }) =>
-    found === undefined ? [] : kubectlFieldsLine(object, found.paths, found.areRemoved),
+/** What a list of changes does not show: edits by kubectl, and why a migration runs again. */
+export function noteLines({ changes, reruns = [] }: ChangePlan): string[] {
+  const ofKubectl = changes.flatMap(({ object, live, fields, kubectlFields: found }) => {
+    const edited = live === undefined || fields.length === 0 ? [] : editedPaths(live, specOf(object).replicas);
+    const reverted = fields.flatMap(({ path, to }) => (edited.includes(path) && to !== undefined ? path : []));
+    return [
+      ...(reverted.length === 0 ? [] : [kubectlFieldsLine(object, reverted, "reverts")]),
+      ...(found === undefined ? [] : [kubectlFieldsLine(object, found.paths, found.areRemoved ? "removes" : "keeps")]),
+    ];
+  });
+  const ofMigrations = reruns.flatMap(({ name, replacedData }) =>
+    replacedData === undefined
+      ? []
+      : `the migration ${name} has not run on the data that ${list(replacedData)} has now, so up runs it`,
   );
+  return [...ofKubectl, ...ofMigrations];
 }
 
 /** A preview's lines about images and host steps. */

@@ -2,6 +2,7 @@ import { present, valueAt } from "../../plan/util/index.ts";
 import { reappliedAnnotation, type RunFindings } from "../../program/run-findings.ts";
 import { managersOf } from "../kubernetes/managed-fields.ts";
 import { annotationsOf, servingKinds } from "../kubernetes/live-fields.ts";
+import { declaredAnnotation, declaredOf, overriddenFields } from "../kubernetes/overrides.ts";
 import { readinessOf } from "../kubernetes/readiness.ts";
 import type { ObjectChange } from "../planner/changes.ts";
 import { claimOrderOf } from "../planner/claim-order.ts";
@@ -30,9 +31,20 @@ export function findingsFor(
   );
   return {
     annotations: annotationsFor(changes, isUp, isStale),
+    overrides: overridesIn(changes.map(({ object }) => object)),
     claimOrders: Object.fromEntries(reordered.map(({ object }) => [nameOf(object), claimOrderOf(object)])),
   };
 }
+
+const overridesIn = (objects: readonly KubeObject[]): NonNullable<RunFindings["overrides"]> =>
+  Object.fromEntries(
+    objects
+      .filter(declaredOf)
+      .map((object) => [
+        `${object.kind}/${object.metadata.namespace}/${object.metadata.name}`,
+        overriddenFields(object),
+      ]),
+  );
 
 /** For a run that cannot compare the objects: the findings of the last one, without which each would be shown as a change. */
 export function findingsInState(exported: string | undefined): RunFindings {
@@ -45,6 +57,7 @@ export function findingsInState(exported: string | undefined): RunFindings {
     const { [reappliedAnnotation]: reapplied, [skipAwaitAnnotation]: skip } = annotationsOf(object);
     return present({
       [reappliedAnnotation]: reapplied,
+      [declaredAnnotation]: annotationsOf(object)[declaredAnnotation],
       [skipAwaitAnnotation]: servingKinds.has(object.kind) ? skip : undefined,
     });
   };
@@ -52,8 +65,24 @@ export function findingsInState(exported: string | undefined): RunFindings {
   const sets = written.filter((object) => claimOrderOf(object).length > 1);
   return {
     annotations: Object.fromEntries(annotated.map((object) => [nameOf(object), ofRun(object)])),
+    overrides: overridesIn(written),
     claimOrders: Object.fromEntries(sets.map((set) => [nameOf(set), claimOrderOf(set)])),
   };
+}
+
+/**
+ * Adds the annotations that Jobs have in the state, as a plan does not know the name of one whose image is not built.
+ *
+ * @param repeated the Jobs that Pulumi must write again
+ */
+export function withJobsOf(
+  exported: string | undefined,
+  findings: RunFindings,
+  repeated: readonly KubeObject[] = [],
+): RunFindings {
+  const kept = Object.entries(findingsInState(exported).annotations ?? {}).filter(([name]) => name.startsWith("Job/"));
+  const renewed = repeated.map((job) => [nameOf(job), { [reappliedAnnotation]: String(Date.now()) }] as const);
+  return { ...findings, annotations: { ...findings.annotations, ...Object.fromEntries([...kept, ...renewed]) } };
 }
 
 /**
@@ -74,6 +103,7 @@ export function annotationsFor(
   const entries = [...Map.groupBy(changes, ({ object }) => nameOf(object))].map(([name, namesakes]) => {
     const annotations = present({
       [reappliedAnnotation]: reappliedOf(namesakes, isUp, isStale),
+      [declaredAnnotation]: namesakes.map(({ object }) => annotationsOf(object)[declaredAnnotation]).find(Boolean),
       [skipAwaitAnnotation]: namesakes.some(isSkipped) ? "true" : undefined,
     });
     return [name, annotations] as const;

@@ -6,7 +6,7 @@ import type { PulumiPlan } from "./pulumi-plan.ts";
 import { expectSuccess, type OnStack, type PulumiSettings } from "./pulumi-stack.ts";
 import { type PulumiState, withClusterAccess } from "./pulumi-state.ts";
 import { findingsVariable } from "../../program/run-findings.ts";
-import { findingsFor, findingsInState } from "./annotate-run.ts";
+import { findingsFor, findingsInState, withJobsOf } from "./annotate-run.ts";
 
 export const show = async (onStack: OnStack, args: readonly string[]): Promise<void> =>
   expectSuccess(args[0] ?? "", await onStack(args, { inherit: true }));
@@ -17,18 +17,21 @@ export function annotating(
   isUp: boolean,
 ): OnStack {
   const findings = JSON.stringify(
-    cluster === undefined && !isUp ? findingsInState(exported) : findingsFor(cluster?.plan.changes ?? [], isUp),
+    cluster === undefined && !isUp
+      ? findingsInState(exported)
+      : withJobsOf(exported, findingsFor(cluster?.plan.changes ?? [], isUp)),
   );
   return (args, options) => cli(args, { ...options, env: { ...options?.env, [findingsVariable]: findings } });
 }
 
 export function reportReruns({ log }: PulumiSettings, { cluster }: PulumiPlan): void {
-  for (const { name, failed } of cluster?.plan.reruns ?? [])
-    log(
-      name === undefined
-        ? `${describe(identityOf(failed))} has failed, and runs again`
-        : `job ${name} runs again, as its settings have changed since it failed`,
-    );
+  for (const { name, desired, replacedData } of cluster?.plan.reruns ?? [])
+    if (replacedData === undefined)
+      log(
+        name === undefined
+          ? `${describe(identityOf(desired.object))} has failed, and runs again`
+          : `job ${name} runs again, as its settings have changed since it failed`,
+      );
 }
 
 export async function readOutputs(onStack: OnStack, ...flags: string[]): Promise<Readonly<Record<string, unknown>>> {

@@ -8,6 +8,7 @@ import { pullText } from "../diagnosis/rollout-pulls.ts";
 import { isFailure, RolloutWatch } from "../diagnosis/rollout-watch.ts";
 import type { Kubectl } from "../kubernetes/kubectl.ts";
 import { hasRunningPod, isMigration } from "../kubernetes/migrations.ts";
+import { reapplyOverrides } from "../kubernetes/overrides.ts";
 import { getMany } from "../kubernetes/read-objects.ts";
 import { observed, readinessOf } from "../kubernetes/readiness.ts";
 import { pendingOf, type WaitSettings } from "../rollout/wait.ts";
@@ -47,6 +48,8 @@ export async function diagnoseDuring<Result extends { readonly failure: string |
   let before: ReadonlySet<string> | undefined;
   const observe = async (isLast: boolean) => {
     const workloads = await read();
+    // Pulumi knows only the overrides from before its start.
+    await reapplyOverrides(kubectl, workloads);
     before ??= new Set(workloads.map(versionOf).filter((version) => !unfinished.has(version)));
     // The CLI may be about to fix the others.
     const changed = workloads.filter((workload) => isLast || !before?.has(versionOf(workload)));

@@ -163,8 +163,8 @@ export async function write(
   if (!isStale && cluster !== undefined) stale.push(...mislabelledJobs(exported));
   // A refresh that misses a Job makes Pulumi create it.
   if (cluster !== undefined)
-    for (const { failed, desired } of cluster.plan.reruns ?? []) {
-      await deleteJob(cluster.kubectl, failed, session.timeoutSeconds);
+    for (const { earlier, desired } of cluster.plan.reruns ?? []) {
+      if (earlier !== undefined) await deleteJob(cluster.kubectl, earlier, session.timeoutSeconds);
       if (!isStale && resources.some(({ urn }) => urn === desired.urn)) stale.push(desired.urn);
     }
   if (stale.length > 0)
@@ -186,7 +186,7 @@ export async function write(
   let written = exported;
   // Cancelling could leave one of the user's own resources half created.
   const mayCancel = isSparing || userResources(checked.resources).size === 0;
-  const oldConnections = await supervise(session, checked, options, async (report, stuck) => {
+  const ended = await supervise(session, checked, options, async (report, stuck) => {
     if (cluster !== undefined)
       await keepClaims(deletedOf(cluster.plan.removals), { ...session, kubectl: cluster.kubectl });
     const args = [...change, ...(isStale && !refreshesLater ? ["--refresh"] : [])];
@@ -217,7 +217,7 @@ export async function write(
   if (takesOver || adopts || refreshesLater)
     expectSuccess("up", await onStack([...change, ...(refreshesLater ? ["--refresh"] : [])]));
   await reportImages(readPulumiState(written).images, settings);
-  return { outputs: await readOutputs(onStack), oldConnections };
+  return { outputs: await readOutputs(onStack), ...ended };
 }
 
 /** Only warns if it fails, as the failure of the release is the one to report. */

@@ -12,7 +12,8 @@ import type { Session } from "../session/session.ts";
 import { type PulumiPlan, compareForPulumi, findWorkloads, planPulumiRun, type PulumiRun } from "./pulumi-plan.ts";
 import { reportChecks, supervise } from "./supervise.ts";
 import type { RunFindings } from "../../program/run-findings.ts";
-import { findingsFor, findingsInState, nameOf } from "./annotate-run.ts";
+import { findingsFor, findingsInState, nameOf, withJobsOf } from "./annotate-run.ts";
+import { findUnrepeated, suspendOutdated } from "./repeat-migrations.ts";
 import { findUnwritten } from "./unwritten-objects.ts";
 import { describeDrift, driftedObjects } from "./state-objects.ts";
 import { adoptionLine, deleteAbandonedRuns, describeUnrecorded, mayAdopt } from "./unrecorded-objects.ts";
@@ -78,7 +79,7 @@ function reportFindings(
     );
   const isStale = (change: ObjectChange): boolean =>
     isAllStale || (reverts && drifted.some((each) => each.change === change));
-  return { ...findingsFor(cluster.plan.changes, isUp, isStale), adopts };
+  return withJobsOf(state, { ...findingsFor(cluster.plan.changes, isUp, isStale), adopts });
 }
 
 async function superviseProgram(
@@ -92,9 +93,10 @@ async function superviseProgram(
   if (cluster !== undefined) await repeatPlatformJobs(session, cluster);
   let end: ProgramMessage = {};
   const supervised = { ...session, lacksTimeoutOption: true };
-  const oldConnections = await supervise(supervised, checked, options, async (report, stuck) => {
+  const ended = await supervise(supervised, checked, options, async (report, stuck) => {
     stuck?.addEventListener("abort", program.stop);
-    program.proceed(findings);
+    const repeated = cluster && (await suspendOutdated(cluster, program.state, session.timeoutSeconds));
+    program.proceed(withJobsOf(program.state, findings, repeated));
     const failure = "pulumi up has failed";
     const jobs: string[] = [];
     for await (const message of program.messages) {
@@ -108,12 +110,14 @@ async function superviseProgram(
     }
     return { failure, mayBeCancelled: true, jobs };
   });
-  if (cluster === undefined) return { outputs: {}, oldConnections };
+  if (cluster === undefined) return { outputs: {}, ...ended };
   const { images = [], declared, skipped = [] } = end;
   const { revertsUnderPulumi } = defaultsOfValues(session.config.values);
   const { missing, unchanged } = await findUnwritten(cluster.kubectl, cluster.plan.changes, images, revertsUnderPulumi);
   const gaps = [
-    ...skipped.map((name) => `the migration ${name} has not run`),
+    ...[...new Set([...skipped, ...(await findUnrepeated(cluster))])].map(
+      (name) => `the migration ${name} has not run`,
+    ),
     ...missing.map((object) => `${describe(identityOf(object))} is missing`),
     ...unchanged.map((object) => `${describe(identityOf(object))} is not as the stack file has it`),
   ];
@@ -126,7 +130,7 @@ async function superviseProgram(
       `warning: after this run, ${list(shown)}, because of --target or a change that Pulumi's state lacks; to deploy all, run npx quorum up --stack ${session.config.stack}`,
     );
   else await deleteAbandonedRuns(cluster.kubectl, unrecorded, new Set(declared), session.timeoutSeconds);
-  return { outputs: {}, isPartial: gaps.length > 0, oldConnections };
+  return { outputs: {}, isPartial: gaps.length > 0, ...ended };
 }
 
 /** A program cannot tell whether `--target` includes the new workload, so it must not stop the old one. */
@@ -145,7 +149,7 @@ function withTransfers(plan: PulumiPlan): PulumiPlan {
  * Whether it gets a new name is only known once its image is built.
  */
 function warnAboutReruns({ log }: Session, { cluster }: PulumiPlan): void {
-  for (const name of (cluster?.plan.reruns ?? []).flatMap((rerun) => rerun.name ?? []))
+  for (const name of (cluster?.plan.reruns ?? []).flatMap((rerun) => (rerun.replacedData ? [] : (rerun.name ?? []))))
     log(
       `warning: the settings of the failed job ${name} have changed, but pulumi up only runs it again if what it executes has changed; otherwise, use npx quorum job run ${name}`,
     );
@@ -156,7 +160,9 @@ async function repeatPlatformJobs(
   { log, timeoutSeconds }: Session,
   { kubectl, plan }: NonNullable<PulumiPlan["cluster"]>,
 ): Promise<void> {
-  for (const { failed } of (plan.reruns ?? []).filter(({ name }) => name === undefined)) {
+  for (const failed of (plan.reruns ?? []).flatMap(({ name, earlier }) =>
+    name === undefined ? (earlier ?? []) : [],
+  )) {
     log(`${describe(identityOf(failed))} has failed, and runs again`);
     await repeatJob(kubectl, failed, timeoutSeconds);
   }

@@ -1,5 +1,5 @@
 import { list } from "../../plan/util/index.ts";
-import type { Rollout, WriteOptions } from "../engine.ts";
+import type { Rollout, WriteOptions, Written } from "../engine.ts";
 import { handToPulumi, isApplied, replaceAll } from "../inventory/adopt.ts";
 import { stopReplaced } from "../inventory/data-guards.ts";
 import { findLosses, warnOfLosses } from "../inventory/data-loss.ts";
@@ -10,9 +10,10 @@ import { withoutKubectlFields } from "../inventory/kubectl-fields.ts";
 import { type Kubectl, type KubectlTarget, LiveObjects, NoResponseError } from "../kubernetes/kubectl.ts";
 import { rollsBack } from "../kubernetes/last-good.ts";
 import { servingKinds } from "../kubernetes/live-fields.ts";
+import { isOverridable, reapplyOverrides } from "../kubernetes/overrides.ts";
 import { readinessOf } from "../kubernetes/readiness.ts";
 import { managesGeneratedLabels, withUnmanagedLabels } from "../planner/one-off.ts";
-import { kubectlFieldsLines } from "../planner/report.ts";
+import { noteLines } from "../planner/report.ts";
 import { deleteUnstarted } from "../planner/unstarted-migrations.ts";
 import { identityOf, type KubeObject } from "../runtime/objects.ts";
 import { unknown } from "../runtime/registration.ts";
@@ -31,7 +32,7 @@ import { guardSettings, RolloutGuard } from "../rollout/rollout-guard.ts";
 /** Prints what a preview of Pulumi's does not show: fields from kubectl, and data that are deleted with their objects. */
 export async function reportChecks({ log }: Session, { cluster }: PulumiPlan): Promise<void> {
   if (cluster === undefined) return;
-  for (const line of kubectlFieldsLines(cluster.plan)) log(line);
+  for (const line of noteLines(cluster.plan)) log(line);
   warnOfLosses("up", await findLosses(cluster.kubectl, cluster.plan), log);
 }
 
@@ -54,7 +55,6 @@ export interface PulumiResult {
  * failing pods, waits until the workloads are available, and rolls back those that the run has broken.
  *
  * @param write reports the images once Pulumi has built them
- * @returns the copies of policies that keep the connections of old pods open
  * @throws if Pulumi fails, or a workload does
  */
 export async function supervise(
@@ -62,7 +62,7 @@ export async function supervise(
   checked: PulumiPlan,
   { history, earlierMigrations = [], onRollout }: WriteOptions,
   write: (report: (images: readonly string[]) => Promise<void>, stuck?: AbortSignal) => Promise<PulumiResult>,
-): Promise<KubeObject[]> {
+): Promise<Pick<Written, "oldConnections" | "stillDown">> {
   const { cluster, objects } = checked;
   const { timeoutSeconds, log } = session;
   const { changes = [] } = cluster?.plan ?? {};
@@ -70,7 +70,7 @@ export async function supervise(
   if (cluster === undefined) {
     const { failure, access } = await write(async (images) => onRollout?.(rolloutOf(checked, images)));
     refuseFailure(failure, [], access && (await checkNewCluster(session, access, awaited, failure)));
-    return [];
+    return {};
   }
   const { kubectl, plan, inventory } = cluster;
   const guard = await RolloutGuard.start(plan, {
@@ -82,7 +82,7 @@ export async function supervise(
   const report = async (images?: readonly string[]) => onRollout?.({ ...rolloutOf(checked, images), record: guard });
   // A run that is interrupted before it knows its images may still have changed these workloads.
   if (Object.keys(guard.unproven).length > 0) await report();
-  for (const line of kubectlFieldsLines(plan)) log(line);
+  for (const line of noteLines(plan)) log(line);
   // A field that the direct engine still owned would stay when it is removed from the program.
   if (inventory !== undefined)
     await replaceAll(kubectl, await kubectl.get(readInventory(inventory).entries), {
@@ -108,6 +108,7 @@ export async function supervise(
     run = await runPulumi(run.delayed);
   }
   const { result, diagnoses } = run;
+  await reapplyOverrides(kubectl, await kubectl.get(awaited.filter(isOverridable).map(identityOf)));
   const hasFailed = (job: KubeObject) =>
     job.kind === "Job" && result.jobs?.includes(job.metadata.name) === true && readinessOf(job).failed === true;
   const failed = run.failed.length > 0 || result.jobs === undefined ? run.failed : (await read()).filter(hasFailed);
@@ -126,11 +127,12 @@ export async function supervise(
   refuseFailure(result.failure, diagnoses, broken);
   // From now on Pulumi's state counts, and the inventory would give the direct engine an outdated view of the stack.
   if (inventory !== undefined) await kubectl.remove([identityOf(inventory)], timeoutSeconds);
-  await guard.finish();
-  return findCopies(
+  const stillDown = await guard.finish();
+  const oldConnections = await findCopies(
     kubectl,
     changes.map(({ object }) => object),
   );
+  return { oldConnections, stillDown };
 }
 
 async function checkNewCluster(

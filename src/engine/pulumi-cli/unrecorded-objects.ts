@@ -54,7 +54,9 @@ export function findUnrecorded(
   { changes, reruns = [] }: ChangePlan,
   runs: readonly Unrecorded[],
 ): Unrecorded[] {
-  const recorded = new Set([...stateEntries(exported), ...reruns.map(({ failed }) => identityOf(failed))].map(keyOf));
+  const recorded = new Set(
+    [...stateEntries(exported), ...reruns.flatMap(({ earlier }) => earlier ?? []).map(identityOf)].map(keyOf),
+  );
   const existing = [...runs, ...changes.flatMap(({ desired, live }) => (live === undefined ? [] : { desired, live }))];
   const byKey = new Map(existing.map((each) => [keyOf(identityOf(each.live)), each]));
   return [...byKey].flatMap(([key, each]) => (recorded.has(key) ? [] : each));

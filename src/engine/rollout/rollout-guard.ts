@@ -46,11 +46,12 @@ export class RolloutGuard implements RolloutRecord {
   unproven: Unproven;
   returned: RolloutRecord["returned"];
   stillDown: RolloutRecord["stillDown"];
+  readonly downBefore: readonly string[];
   readonly #plan: FailedRun["plan"];
   readonly #scope: RolloutScope;
   readonly #settings: UndoSettings;
   readonly #changed = new Set<string>();
-  /** The failures of workloads that were down before a run that restores an app. They end it only once all of it is written. */
+  /** The failures of workloads that were down before the run. They end it only once all of it is written, and undo nothing. */
   readonly #deferred: RolloutFailure[] = [];
   /** Undefined once the pages are checked. */
   #pages: PageCheck | undefined;
@@ -58,6 +59,7 @@ export class RolloutGuard implements RolloutRecord {
 
   private constructor(plan: FailedRun["plan"], scope: RolloutScope, settings: UndoSettings, pages?: PageCheck) {
     [this.#plan, this.#scope, this.#settings, this.#pages] = [plan, scope, settings, pages];
+    this.downBefore = [...scope.outOfService];
     const inherited = [...scope.inherited].flatMap(([key, status]) =>
       status === undefined ? [] : [[key, status] as const],
     );
@@ -127,7 +129,9 @@ export class RolloutGuard implements RolloutRecord {
    * @throws NotReadyError, after the rollback
    */
   async wait(objects: readonly KubeObject[], more: Partial<WaitSettings> = {}): Promise<void> {
-    const { down, needed } = this.#scope;
+    const { down, outOfService, needed } = this.#scope;
+    // A new app may be what breaks the remaining pods of a workload, but one that has run before is not.
+    const old = this.#settings.history?.restores === true ? down : outOfService;
     const given = new Set(this.#deferred.flatMap((failure) => failure.objects.map(keyOfObject)));
     const awaited = objects.filter(
       (object) => !this.#isBystander(keyOfObject(object)) && !given.has(keyOfObject(object)),
@@ -136,8 +140,8 @@ export class RolloutGuard implements RolloutRecord {
       await waitUntilReady(awaited, { ...this.#settings, ...more });
     } catch (error) {
       if (!(error instanceof NotReadyError)) throw error;
-      const isOld = error.failure.objects.map(keyOfObject).every((key) => down.has(key) && !needed.has(key));
-      if (!isOld || this.#settings.history?.restores !== true) throw await this.rollBack(error.failure);
+      const isOld = error.failure.objects.map(keyOfObject).every((key) => old.has(key) && !needed.has(key));
+      if (!isOld) throw await this.rollBack(error.failure);
       this.#deferred.push(error.failure);
       await this.wait(awaited, more);
     }
@@ -165,9 +169,10 @@ export class RolloutGuard implements RolloutRecord {
   /**
    * Ends a run that has written and awaited all its objects, and warns of the workloads that were already down.
    *
-   * @throws NotReadyError if it has changed such a workload, which has not recovered, or has made a page redirect in a loop
+   * @returns the failure of those that it has changed, and that have not recovered
+   * @throws NotReadyError if it has made a page redirect in a loop
    */
-  async finish(): Promise<void> {
+  async finish(): Promise<NotReadyError | undefined> {
     await this.#checkPages();
     const { isTargeted = false, history } = this.#settings;
     const { changes } = this.#plan;
@@ -176,17 +181,20 @@ export class RolloutGuard implements RolloutRecord {
     );
     const others = withoutKeys(this.unproven, ...changes.map(({ desired }) => desired.key));
     const failed = this.#deferred.flatMap(({ objects }) => objects);
-    const suspects = failed.filter((object) => history?.hasNewSecret(object)).map(keyOfObject);
+    const suspects = failed
+      .filter((object) => history?.hasNewSecret(object))
+      .map(keyOfObject)
+      .filter((key) => !this.#scope.outOfService.has(key));
     const unchecked = Object.entries(this.unproven).filter(([key]) => this.#isBystander(key) || suspects.includes(key));
     this.unproven = { ...(isTargeted && others), ...Object.fromEntries(unchecked) };
     if (failed.length > 0) this.stillDown = new Map(failed.map((object) => [keyOfObject(object), object]));
     const timeoutSeconds = Math.min(this.#settings.timeoutSeconds, patienceSeconds);
     await warnOfDown(bystanders, { ...this.#settings, timeoutSeconds });
     const [first] = this.#deferred;
-    if (first === undefined) return;
+    if (first === undefined) return undefined;
     const causes = this.#deferred.flatMap((failure) => failure.causes);
     const heading = this.#deferred.length === 1 ? first.heading : undefined;
-    throw new NotReadyError({
+    return new NotReadyError({
       ...first,
       objects: failed,
       heading,

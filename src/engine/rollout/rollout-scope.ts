@@ -1,9 +1,9 @@
 import { identityOf, keyOf, keyOfObject, type KubeObject, commonNamespace } from "../runtime/objects.ts";
-import { podsOf, recentExit } from "../kubernetes/workload-pods.ts";
+import { podsOf, recentExit, selects } from "../kubernetes/workload-pods.ts";
 import type { ObjectChange } from "../planner/changes.ts";
 import type { ReleaseHistory } from "../session/release-history.ts";
 import type { WatchSettings } from "../diagnosis/rollout-watch.ts";
-import { servingKinds, templateOf } from "../kubernetes/live-fields.ts";
+import { servingKinds, statusOf, templateOf } from "../kubernetes/live-fields.ts";
 import { referredFiles } from "../kubernetes/last-good.ts";
 import { getPermitted } from "../kubernetes/read-objects.ts";
 import { readinessOf } from "../kubernetes/readiness.ts";
@@ -21,6 +21,8 @@ export interface RolloutScope {
   readonly needed: ReadonlySet<string>;
   /** Those that are not ready now. */
   readonly down: ReadonlySet<string>;
+  /** Those of them that have no working pod, and for which no unfinished run is to blame. No rollback could save anything of them. */
+  readonly outOfService: ReadonlySet<string>;
   /** Those that a database's new password may lock out. That can be any, as an image can have the old one too. */
   readonly clients: ReadonlySet<string>;
 }
@@ -62,7 +64,7 @@ export async function readScope(
     if (live === undefined || (restores && subjectOf(live, services).key === undefined)) return [];
     if (history?.unproven === undefined) return down.has(key) ? [[key, null]] : [];
     if (Object.hasOwn(history.unproven, key)) return [[key, history.unproven[key]]];
-    if (restores && changed.length === 0 && history.stillDown.includes(key)) return [[key, null]];
+    if (changed.length === 0 && history.stillDown.includes(key)) return [[key, null]];
     return history.isUnreleased(live) ? [[key, undefined]] : [];
   });
 
@@ -73,7 +75,25 @@ export async function readScope(
     ({ desired }) => history?.needsAll === true || urns.has(desired.urn),
   );
   const clients = keysOf(history?.followsPassword === true ? workloads : []);
-  return { changed: keysOf(changed), inherited: new Map(inherited), needed: keysOf(needed), down, clients };
+  const outOfService = workloads.filter(
+    ({ desired: { key }, live }) =>
+      live && down.has(key) && !hasWorkingPod(live, pods) && history?.isBlameless(live) === true,
+  );
+  return {
+    changed: keysOf(changed),
+    inherited: new Map(inherited),
+    needed: keysOf(needed),
+    down,
+    outOfService: keysOf(outOfService),
+    clients,
+  };
+}
+
+/** @param pods empty if they were not read */
+function hasWorkingPod(workload: KubeObject, pods: readonly KubeObject[]): boolean {
+  const { readyReplicas, numberAvailable = 0 } = statusOf(workload);
+  const works = (pod: KubeObject) => selects(workload, pod) && recentExit([pod], 0) === undefined;
+  return (readyReplicas ?? numberAvailable) > 0 && (pods.length === 0 || pods.some(works));
 }
 
 /** Labels and annotations restart nothing, and a value that only Pulumi knows may turn out to be the same. */

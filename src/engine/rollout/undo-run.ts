@@ -35,6 +35,10 @@ interface Failure {
 
 type Outcome = Pick<RolloutRecord, "unproven" | "returned">;
 
+/* The exceptions of a serving release that a new secret can end. Releases store them as text. */
+export const notWorking = (name: string): string => `${name} does not work`;
+export const getsSecretLater = (name: string): string => `${name} gets the new value of its secret when it restarts`;
+
 /** The automatic rollback: it reverts the failed workloads at once, and then returns to the release that served. */
 export async function undoRun(run: Failure, settings: UndoSettings): Promise<Outcome & { readonly lines: string[] }> {
   const reverted = await revertWorkloads(run.failed, settings);
@@ -107,12 +111,7 @@ async function settle(
     unproven: Object.fromEntries(Object.entries(unproven).filter(([key]) => open.includes(key))),
     returned: {
       held,
-      exceptions: [
-        ...exceptions,
-        ...left,
-        ...secrets,
-        ...broken.map(({ metadata }) => `${metadata.name} does not work`),
-      ],
+      exceptions: [...exceptions, ...left, ...secrets, ...broken.map(({ metadata }) => notWorking(metadata.name))],
     },
   };
 }
@@ -129,5 +128,5 @@ async function newSecretLines(kubectl: Kubectl, { changes }: Failure["plan"], wo
   );
   const isNew = (secret: KubeObject) =>
     isDeepStrictEqual(secret["data"], (desired.find(identityOf(secret)) ?? secret)["data"]);
-  return secrets.every(isNew) ? [`${name} gets the new value of its secret when it restarts`] : [];
+  return secrets.every(isNew) ? [getsSecretLater(name)] : [];
 }

@@ -123,7 +123,7 @@ function byName(list: readonly unknown[]): Map<string, unknown> | undefined {
 /** A path without the part that leads to the pod, and to the app's own container: `env[DEBUG]`. */
 export function shortPath({ metadata }: KubeObject, path: string): string {
   const own = `containers[${metadata.labels?.["app"] ?? metadata.name}].`;
-  const inPod = path.replace(/^spec\.(jobTemplate\.spec\.)?template\.(spec\.)?/, "");
+  const inPod = path.replace(/^spec\.((jobTemplate\.spec\.)?template\.(spec\.)?|(?=replicas$))/, "");
   return inPod.startsWith(own) ? inPod.slice(own.length) : inPod;
 }
 

@@ -13,6 +13,8 @@ export interface ReleaseHistory {
   readonly unproven: Unproven | undefined;
   /** The `stillDown` of the latest release. */
   readonly stillDown: readonly string[];
+  /** Whether a workload that is down is so by itself, or by a release that has ended, and not by a change that a run could still undo. */
+  readonly isBlameless: (workload: KubeObject) => boolean;
   /** Whether a workload runs a build that the release which served last does not have, as after `dev`. */
   readonly isUnreleased: (workload: KubeObject) => boolean;
   /** Whether the run may give a workload a secret that no deployed release had. Restoring its settings then proves nothing. */
@@ -45,6 +47,8 @@ export interface RolloutRecord {
   readonly unproven: Unproven;
   /** Set once a failed run has returned to the release that served: the services and jobs that have not, and all differences in words. */
   readonly returned: { readonly held: ReadonlySet<string>; readonly exceptions: readonly string[] } | undefined;
-  /** Set once a run that restores an app has written all of it: the workloads that were down before, and did not recover, by key. */
+  /** Set once a run has written all its objects: the workloads that were down before, and did not recover, by key. */
   readonly stillDown: ReadonlyMap<string, KubeObject> | undefined;
+  /** The keys of the workloads that had no working pod before the run, for which no unfinished run is to blame. */
+  readonly downBefore: readonly string[];
 }

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import type { VisitorRequest } from "../diagnosis/visitor-requests.ts";
 import { offline } from "../../config/offline.ts";
+import type { DatabaseClaim } from "../../plan/workloads/index.ts";
 import type { Workspace } from "../../system/files.ts";
 import { rememberSecrets } from "../../system/secret-values.ts";
 import type { PulumiConfig } from "../stack-file/read-stack.ts";
@@ -53,6 +54,8 @@ export interface Session {
   readonly timeoutSeconds: number;
   /** For the keys in a diagnosis. @default none */
   readonly services?: ServiceNamespaces;
+  /** The claims of the databases of each migration, by its name. @default none */
+  readonly migrations?: ReadonlyMap<string, readonly DatabaseClaim[]>;
   /** The requests that new pods must answer if the old ones did. @default none */
   readonly visitors?: readonly VisitorRequest[];
   /** Whether a preview has placeholders for the secrets that its account may not read. @default false */

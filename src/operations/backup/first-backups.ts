@@ -1,6 +1,7 @@
 import { archiveStoreName, etcdJobNames, etcdJobsOf } from "../../plan/control-plane/etcd-jobs/index.ts";
 import {
   drillOf,
+  newVolumeAnnotation,
   newVolumeExitCode,
   scratchClassOf,
   volumeBackupName,
@@ -9,6 +10,7 @@ import {
 import { contentHash, list } from "../../plan/util/index.ts";
 import { stackBackups } from "../../plan/workloads/index.ts";
 import { annotationsOf, specOf } from "../../engine/kubernetes/live-fields.ts";
+import { overrideOf } from "../../engine/kubernetes/overrides.ts";
 import { getOne, getPermitted } from "../../engine/kubernetes/read-objects.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
@@ -163,6 +165,8 @@ async function runFirstBackup(run: FirstBackupRun, each: VolumeBackupPlan): Prom
   ]);
   // After a handover, `up` deploys no objects: the cluster may still have the earlier settings.
   if (cronJob === undefined || entryOf(cronJob) !== undefined || each.isPaused === true) return {};
+  // `scale` has stopped the service.
+  if (overrideOf(cronJob) !== undefined) return {};
   // No pod has used it yet, so it has no data.
   if (specOf(claim).volumeName === undefined) return {};
   const settings = Object.entries((secret?.["data"] ?? {}) as Readonly<Record<string, string>>).filter(
@@ -211,6 +215,7 @@ async function runFirstBackup(run: FirstBackupRun, each: VolumeBackupPlan): Prom
     return { state: "succeeded" };
   }
   if (end.exitCode !== newVolumeExitCode) return { failure: [`${name}:`, ...end.lines.map((line) => `  ${line}`)] };
+  await annotate(run, cronJob, { [newVolumeAnnotation]: String(claim?.metadata["uid"]) });
   log(`${name}: this volume is new, but BACKUPS EXIST of an earlier one. It is not backed up until you choose:`);
   log(`  restore them:               ${command(`restore ${name} --overwrite --yes`)}`);
   log(`  continue with this volume:  ${command(`run ${name} --replace`)}`);

@@ -33,6 +33,7 @@ interface Database {
  * behind it.
  *
  * @param dumps false if the run only waits
+ * @returns the commands that restore these dumps
  * @throws if a dump fails or stalls
  */
 export async function dumpBeforeMigrations(
@@ -40,7 +41,8 @@ export async function dumpBeforeMigrations(
   { kubectl }: Pick<PlannedCluster, "kubectl">,
   migrations: readonly string[],
   dumps: boolean,
-): Promise<void> {
+): Promise<string[]> {
+  const restores: string[] = [];
   const config = run.stack.config();
   const skips = isSkipped(run);
   const all = migrations.flatMap((name) => migratedDatabases(config, config.jobs[name] ?? {}));
@@ -62,7 +64,7 @@ export async function dumpBeforeMigrations(
     const done = skips
       ? cancelDumps(run, database)
       : dumps && isActive
-        ? dump(run, database)
+        ? dump(run, database).then((commands) => void restores.push(...commands))
         : awaitDumps(run, database);
     await done.catch((error: unknown) => {
       if (error instanceof JobTimeoutError) throw refusal(run, each, [error.message]);
@@ -70,6 +72,7 @@ export async function dumpBeforeMigrations(
       run.log(`warning: the dump of ${nameOf(each)} was cancelled, so the deployment continues without it`);
     });
   }
+  return restores;
 }
 
 function isSkipped({ options }: DumpRun): boolean {
@@ -94,7 +97,7 @@ const cancelHint = (job: KubeObject): string =>
   `to continue without it: kubectl delete job ${job.metadata.name} -n ${job.metadata.namespace}`;
 
 /** A release is recorded after its dump, so a command that is repeated has the same number, and joins the dump. */
-async function dump(run: DumpRun, { kubectl, each, cronJob }: Database): Promise<void> {
+async function dump(run: DumpRun, { kubectl, each, cronJob }: Database): Promise<string[]> {
   const { stack, options, log } = run;
   const config = stack.config();
   const stored = await listReleases(kubectl, { stack: stack.name, owner: config.owner ?? "" }).catch(noneIfForbidden);
@@ -107,16 +110,16 @@ async function dump(run: DumpRun, { kubectl, each, cronJob }: Database): Promise
   if (!end.succeeded) throw refusal(run, each, end.lines);
   const [id] = end.lines.flatMap((line) => /^snapshot ([0-9a-f]+) saved/.exec(line)?.[1] ?? []);
   // An empty volume has no snapshot.
-  if (id === undefined) return;
+  if (id === undefined) return [];
   // The script of an earlier quorum does not know the tag.
   const snapshot = knowsVariable(cronJob, "RELEASE_TAGS") ? `before-release-${release.number}` : id;
-  log(
-    `${name}: dumped; to return to this state: npx quorum backup restore ${name} --snapshot ${snapshot} --overwrite --stack ${stack.name}`,
-  );
+  const restore = `npx quorum backup restore ${name} --snapshot ${snapshot} --overwrite --stack ${stack.name}`;
+  log(`${name}: dumped; to return to this state: ${restore}`);
   if (latest > deployed)
     log(
       `${name}: release ${deployed + 1} did not succeed; if it has already changed the data, you need an earlier dump of: npx quorum backup list ${name} --stack ${stack.name}`,
     );
+  return [restore];
 }
 
 /** A dump whose pod has not started has no locks, and this deployment may be its fix. */

@@ -28,6 +28,7 @@ import {
   type Step,
   templateOfService,
 } from "./fill-pod.ts";
+import { markReplaced } from "./replaced-data.ts";
 import { transferCronJob } from "./transfer.ts";
 import { type FillSource, openFillSource } from "./fill-source.ts";
 import {
@@ -129,6 +130,7 @@ export async function fillVolume({ stack, options }: FillRun, target: FillTarget
   const complete = await whileStopped(run, workloads, { claim, command }, async () => {
     const notes = await replaceFiles(run, { claim, template, environment, images }, content.stage);
     for (const line of notes ?? []) printLine(line);
+    await markReplaced({ kubectl, config, namespace }, [claim]);
   });
   for (const each of complete) await startWorkload(run, each, `${name} has ${content.name}`);
   printLine(`${name} has ${content.name}`);

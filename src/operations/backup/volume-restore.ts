@@ -8,6 +8,7 @@ import { pause } from "../../system/process.ts";
 import { getMany, getOne } from "../../engine/kubernetes/read-objects.ts";
 import { secretRunOf, waitForRestarts } from "./generated-secrets.ts";
 import { conditionsOf } from "../jobs/job-end.ts";
+import { markReplaced } from "./replaced-data.ts";
 import { restoreSecrets } from "./restore-secrets.ts";
 import {
   endOperation,
@@ -88,6 +89,8 @@ export async function restoreVolumes(run: BackupRun, request: RestoreRequest): P
     throw error;
   }
   const incomplete = operation.claims.filter((_, index) => outcomes[index]?.state === "half");
+  const restored = operation.claims.filter((_, index) => outcomes[index]?.state === "restored");
+  await markReplaced(run, request.into === undefined ? restored : []);
   const complete = await endOperation(context(run), workloads, operation, incomplete);
   if (incomplete.length > 0) return 1;
   const isRestored = outcomes.every(({ state }) => state === "restored");

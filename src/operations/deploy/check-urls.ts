@@ -5,6 +5,7 @@ import { describeLoop, type TraefikAddress, TraefikClient } from "../../engine/d
 import { type PublicRoute, readRoutes, type RouteState } from "../../engine/diagnosis/routes.ts";
 import { traefikAddress } from "../../engine/diagnosis/visitor-requests.ts";
 import { isFailedRequest, type Kubectl } from "../../engine/kubernetes/kubectl.ts";
+import { overrideOf } from "../../engine/kubernetes/overrides.ts";
 import { partsBehindSignIn, partsWithIngress, serviceOf, signInProxy } from "../../plan/catalog/index.ts";
 import { acmeHostnames } from "../../plan/ingress/index.ts";
 import { ingressUrl } from "../../plan/urls/index.ts";
@@ -82,7 +83,9 @@ async function probeAll(
 ): Promise<Map<RouteState, string[]>> {
   await using client = new TraefikClient(kubectl, traefik);
   const probed = await mapLimited(routes, 12, async (route): Promise<[RouteState, string[]][]> => {
-    const { url, faults } = route;
+    const { url, faults, object } = route;
+    // It answers with the maintenance page.
+    if (overrideOf(object) !== undefined) return [];
     const port = await client.localPort(url);
     if (port === undefined) return [];
     const unanswered = `${url} has not answered a request through the API server; check it yourself`;

@@ -4,16 +4,18 @@ import type { NewValue } from "../secrets/secret-input.ts";
 import { clusterForm, staysOnMachine } from "../records/secret-keys.ts";
 import { openStore, releasedSecrets, type StackStore } from "../secrets/stack-store.ts";
 import { deployStack } from "./deploy-stack.ts";
-import { withNextStep } from "./failed-run.ts";
+import { forSecrets } from "./deployments.ts";
+import { FailedRun, withNextStep } from "./failed-run.ts";
 import { readForGuard } from "../stack/open-cluster.ts";
 import { readRunningValues } from "../secrets/running-values.ts";
-import { hasServed } from "../records/release.ts";
+import { recentReleases } from "../records/release.ts";
 import { isForbidden } from "../../engine/kubernetes/kubectl.ts";
+import { NotReadyError } from "../../engine/rollout/not-ready.ts";
 import { requireDeployAccess } from "../access/deploy-access.ts";
 import { ignoreOutage } from "../stack/open-engine.ts";
 
 /**
- * Gives the pods the values that `secret set` has saved. It deploys the release that serves, as the checkout may have other code.
+ * Gives the pods the values that `secret set` has saved. Nothing else changes, whatever the checkout has.
  *
  * @param up the command that deploys the values with the checkout
  * @param followsPassword whether one of them is the password of a database
@@ -32,17 +34,28 @@ export async function deploySecrets(
     options.stage === true
       ? []
       : await replacePods(run, values, followsPassword).catch((error: unknown) => {
-          throw withNextStep(
-            error,
-            `correct the value or the cause above, and run npx quorum secret set --stack ${stack.name} again`,
-            "the new value is saved, but pods may not have it",
-          );
+          throw withAdvice(error, stack.name);
         });
   const others = values.filter((value) => !used.includes(value));
   await refuseOldValues(run, others, `no deployed release has this secret, so deploy your checkout: ${up}`);
   if (used.length === 0) return log(`no pod has changed; ${up} deploys ${values.length === 1 ? "it" : "them"}`);
   if (others.length > 0) log(`no pod uses ${list(others.map(({ key }) => key))} before ${up}`);
   log(`the pods run with the new ${used.length === 1 ? "value" : "values"}`);
+}
+
+function withAdvice(error: unknown, stack: string): unknown {
+  const again = `npx quorum secret set --stack ${stack}`;
+  if (!(error instanceof FailedRun && error.cause instanceof NotReadyError))
+    return withNextStep(
+      error,
+      `remove the cause above, and run ${again} again`,
+      "the new value is saved, but pods may not have it",
+    );
+  const { isWritten, next } = error.end;
+  if (isWritten === true) return error;
+  return next === undefined
+    ? withNextStep(error, `set a value that works: ${again}`, "the new value is saved, so the next up would deploy it")
+    : withNextStep(error, next, "the new value is saved");
 }
 
 /** Runs before the values are saved. @throws without `--stage`, if this account cannot give them to the pods that use them */
@@ -59,24 +72,26 @@ export async function requireSecretAccess(run: Run<Flags<"stage">>, all: readonl
   }
 }
 
-/** Changes nothing. @throws if `deploySecrets` would refuse to deploy the release that serves */
+/** Changes nothing. @throws if `deploySecrets` could not find their places in the app */
 export async function checkDeployable(run: Run, values: readonly NewValue[]): Promise<void> {
   if ((await usedValues(await openStore(run.stack), values)).length === 0) return;
-  await (await import("../releases/serving-app.ts")).readServingApp({ ...run, log: () => undefined });
+  await (await import("../releases/serving-app.ts")).readServingApp({ ...run, log: () => undefined }, new Map());
 }
 
 async function usedValues(store: StackStore, values: readonly NewValue[]): Promise<NewValue[]> {
-  const deployed = (await releasedSecrets(store)).find(({ release }) => hasServed(release));
-  return values.filter(({ key }) => deployed?.secrets.some((secret) => secret.key === key));
+  const all = await releasedSecrets(store);
+  const recent = recentReleases(all.map(({ release }) => release));
+  const secrets = all.slice(0, recent.length).flatMap((each) => each.secrets);
+  return values.filter(({ key }) => secrets.some((secret) => secret.key === key));
 }
 
-/** @returns the values that the last deployed release uses */
+/** @returns the values that a release in the cluster uses */
 async function replacePods(run: Run, values: readonly NewValue[], followsPassword: boolean): Promise<NewValue[]> {
   const store = await openStore(run.stack);
   const used = await usedValues(store, values);
   if (used.length === 0) return [];
   const secrets = new Map(used.map((secret) => [secret.key, clusterForm(secret, secret.value, store.config)]));
-  await deployStack(run, { app: { from: "serving", secrets }, isStage: true, followsPassword });
+  await deployStack(run, forSecrets(secrets, followsPassword));
   return used;
 }
 

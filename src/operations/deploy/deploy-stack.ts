@@ -11,6 +11,7 @@ import { prepare } from "./phases/prepare.ts";
 import { record } from "./phases/record.ts";
 import { verify } from "./phases/verify.ts";
 import { write } from "./phases/write.ts";
+import { printOverrides } from "./print-overrides.ts";
 import { StackLock } from "./stack-lock.ts";
 
 /**
@@ -41,9 +42,11 @@ export async function deployStack(run: DeployRun, deployment: Deployment): Promi
     prepared = await phase("prepare", prepare, checked, lock);
   }
   await using written = await phase("write", write, prepared);
-  await phase("record", record, written);
+  const recorded = await phase("record", record, written);
   await lock.release();
-  return await phase("verify", verify, written);
+  const verified = await phase("verify", verify, recorded);
+  if (recorded.end !== undefined) throw recorded.end;
+  return verified;
 }
 
 /** The first three phases, without the Lease and the prompt. Then it prints the plan. @returns with `json`, the plan as a document */
@@ -58,5 +61,6 @@ export async function previewStack(
   await using _engine = { [Symbol.asyncDispose]: async () => loaded.deployer[Symbol.asyncDispose]?.() };
   const planned = await phase("plan", plan, loaded, options);
   const checked = await phase("check", check, planned);
+  printOverrides(checked);
   return await checked.deployer.show(checked.plan, options);
 }

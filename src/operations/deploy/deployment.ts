@@ -8,6 +8,8 @@ import type { Session } from "../../engine/session/session.ts";
 import type { Addition } from "../records/store.ts";
 import type { StartedRelease } from "../releases/record-release.ts";
 import type { PrintedLines } from "../../system/output.ts";
+import type { FailedRun } from "./failed-run.ts";
+import type { Migrations } from "./guard-migrations.ts";
 import type { OldPodWatch } from "./killed-pods.ts";
 
 export type DeployArguments = CheckoutArguments & RebuildArguments & Flags<"set-secrets" | "skip-backup" | "verbose">;
@@ -20,7 +22,7 @@ export type AppSource =
   | { readonly from: "images"; readonly of: string }
   /** An earlier release; by default the one before the release that runs. */
   | { readonly from: "release"; readonly number?: number | undefined }
-  /** The last deployed release with all its sections, and with new values of these secrets. */
+  /** What the cluster runs, of which only these secrets get new values. */
   | { readonly from: "serving"; readonly secrets: ReadonlyMap<string, string> }
   /** What the cluster runs now. */
   | { readonly from: "running" };
@@ -98,14 +100,20 @@ export interface CheckedRun extends PlannedRun {
 export type PreparedRun = CheckedRun & Required<Pick<WriteOptions, "history" | "earlierMigrations">>;
 
 /** Disposing it ends the watch of the old pods. */
-export interface WrittenRun extends PreparedRun, Pick<Written, "isPartial" | "oldConnections">, AsyncDisposable {
+export interface WrittenRun
+  extends PreparedRun, Pick<Written, "isPartial" | "oldConnections" | "stillDown">, AsyncDisposable {
   /** Undefined if the write has succeeded. */
   readonly failure?: unknown;
   readonly release: StartedRelease | undefined;
   /** The secrets whose namespace did not exist before the write. */
   readonly unsavedSecrets: readonly Addition[] | undefined;
-  readonly markMigrations?: (() => Promise<void>) | undefined;
+  readonly migrations: Migrations | undefined;
   readonly oldPods: OldPodWatch | undefined;
   /** Lasts until the result is recorded. */
   readonly outages: Disposable;
+}
+
+export interface RecordedRun extends WrittenRun {
+  /** Set with `stillDown`. The run ends with it, after its checks. */
+  readonly end?: FailedRun;
 }

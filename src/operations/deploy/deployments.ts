@@ -11,6 +11,9 @@ import { copySecretsForBackups } from "../secrets/copy-secrets.ts";
 import { recoverSecrets } from "../secrets/recover-secrets.ts";
 import { chooseCluster } from "../stack/choose-cluster.ts";
 import { moveClusterRecord, previewRename } from "../stack/renamed-stack.ts";
+import { recordEngine } from "../stack/open-engine.ts";
+import { protectTenants, requireOffer } from "../tenants/guard-tenants.ts";
+import { holdCertificates } from "./certificate-steps.ts";
 import { printAccessHints, resolveUrls } from "./access-hints.ts";
 import { checkPolicy, checkPolicyUnderPulumi, confirmDataLoss } from "./check-plan.ts";
 import {
@@ -27,7 +30,7 @@ import { ensureOwner, fillLocalRegistry, selectEngine } from "./open-stack.ts";
 import { buildBeforeHosts, mirrorImages } from "./prepare-images.ts";
 import { printDue } from "./print-due.ts";
 import { printOutputs } from "./print-outputs.ts";
-import { deferHostSteps, previewDeferredSteps, skipUnchangedHosts } from "./unchanged-hosts.ts";
+import { deferHostSteps, previewDeferredSteps, recordHostSteps, skipUnchangedHosts } from "./unchanged-hosts.ts";
 
 /* How the callers of `deployStack` differ from `up`: the steps that each leaves out, or replaces. */
 
@@ -62,6 +65,19 @@ export const underPulumi = (deployer: Deployer): Deployment => ({
     ...without(pinTags, chooseCluster, requireDeployAccess, ensureOwner, selectEngine, omitKnownAdvice),
     ...without(fillLocalRegistry, checkHandover, chooseSecrets, recoverSecrets, checkHosts, checkPublished),
     ...without(mirrorImages, buildBeforeHosts, copySecretsForBackups, resolveUrls, printAccessHints, printOutputs),
+  ]),
+});
+
+/** `secret set` has asked for access before it stored the values. It builds nothing, needs no host, and no policy keeps a leaked key in use. */
+export const forSecrets = (secrets: ReadonlyMap<string, string>, followsPassword: boolean): Deployment => ({
+  app: { from: "serving", secrets },
+  isStage: true,
+  followsPassword,
+  openEngine: async (run) => (await import("./secret-deployer.ts")).SecretDeployer.open(run, [...secrets.keys()]),
+  replaced: new Map([
+    ...without(requireDeployAccess, omitKnownAdvice, requireOffer, fillLocalRegistry, protectTenants, checkPolicy),
+    ...without(skipUnchangedHosts, checkHosts, printHostDifferences, mirrorImages, buildBeforeHosts),
+    ...without(holdCertificates, recordEngine, recordHostSteps),
   ]),
 });
 

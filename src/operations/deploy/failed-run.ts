@@ -13,6 +13,8 @@ export interface RunEnd {
   readonly state: readonly string[];
   /** The one thing to do next. @default the advice of a failed rollout; the message of another error has its own */
   readonly next?: string | undefined;
+  /** Whether all its changes stay, as only workloads have failed that were down before. @default false */
+  readonly isWritten?: boolean;
 }
 
 /** The end of a failed deployment: the cause, once; what serves; what stays changed; one next step. No other code arranges these. */

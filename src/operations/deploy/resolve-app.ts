@@ -1,7 +1,7 @@
 import type { Run } from "../stack/run.ts";
 import type { AppSource, DeployArguments, Deployment } from "./deployment.ts";
 import { promoteImages } from "../releases/promote.ts";
-import { keepRunningSecrets, withNewSecrets, withPullPasswords } from "../secrets/kept-secrets.ts";
+import { keepRunningSecrets, withPullPasswords } from "../secrets/kept-secrets.ts";
 
 /** The app of `up` and `preview`. */
 export function appOf({ "images-from": of }: DeployArguments): AppSource {
@@ -20,7 +20,7 @@ export async function resolveApp(run: Run, { app }: Deployment): Promise<Run> {
       return keepRunningSecrets(restored, { isRollback: true });
     }
     case "serving":
-      return withNewSecrets(await (await import("../releases/serving-app.ts")).readServingApp(run), app.secrets);
+      return (await import("../releases/serving-app.ts")).readServingApp(run, app.secrets);
     case "running":
       return (await (await import("../releases/running-app.ts")).readRunningApp(run)).run;
   }

@@ -2,6 +2,9 @@ import { findHomeName } from "../../engine/inventory/find-home.ts";
 import { describeHolder, howToEnd, type LeaseObject } from "../../engine/inventory/lease-holder.ts";
 import { findHeldLease, Lease, LeaseHeldError, listHeldLeases } from "../../engine/inventory/lease.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
+import { getMany } from "../../engine/kubernetes/read-objects.ts";
+import { jobLabel } from "../../plan/jobs/index.ts";
+import { isLongMigration, longMigrationLines } from "../jobs/long-migrations.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { attempt } from "../../plan/util/index.ts";
 import { asFailure } from "../../system/errors.ts";
@@ -19,6 +22,7 @@ import { type Deployment, isNewApp } from "./deployment.ts";
 import { readRecords, type StackRecords } from "./stack-records.ts";
 
 const lookMilliseconds = 1000;
+const migrationLookMilliseconds = 10 * lookMilliseconds;
 
 /** Where a stack's Lease is. */
 interface Place {
@@ -37,6 +41,7 @@ export class StackLock implements AsyncDisposable {
   hasWaited = false;
   readonly #file: Disposable;
   readonly #commit: Promise<string | undefined> | undefined;
+  readonly #shownPods = new Set<string>();
   #lease: Lease | undefined;
   #fence: Disposable | undefined;
   #phase: string | undefined;
@@ -150,7 +155,8 @@ export class StackLock implements AsyncDisposable {
   }
 
   /** One step of a wait. @throws LeaseHeldError once the time is used up */
-  async #pause({ stack, options, program, log }: Run, held: LeaseObject): Promise<void> {
+  async #pause(run: Run, held: LeaseObject): Promise<void> {
+    const { stack, options, program, log } = run;
     if (this.#milliseconds <= 0) {
       // Pulumi's own command has no such option.
       const again = `run this command again${program === undefined ? ", with a longer --timeout" : ""}`;
@@ -164,8 +170,19 @@ export class StackLock implements AsyncDisposable {
     if (holder !== this.#awaited)
       log(`waiting up to ${Math.ceil(this.#milliseconds / 1000)} s for ${holder}; to end that run, ${howToEnd(held)}`);
     [this.#awaited, this.hasWaited] = [holder, true];
+    if (this.#milliseconds % migrationLookMilliseconds === 0) await this.#showMigrations(run).catch(ignoreFailure);
     await pause(lookMilliseconds);
     this.#milliseconds -= lookMilliseconds;
+  }
+
+  /** The other run may be waiting for a migration that hangs, which its end would not stop. */
+  async #showMigrations({ stack, log }: Run): Promise<void> {
+    const { kubectl, config } = await openStackCluster(stack);
+    const pods = await getMany(kubectl, "pods", config.namespaces.apps, jobLabel);
+    for (const pod of pods.filter((each) => isLongMigration(each) && !this.#shownPods.has(each.metadata.name))) {
+      this.#shownPods.add(pod.metadata.name);
+      for (const line of await longMigrationLines(kubectl, pod, stack.name)) log(line);
+    }
   }
 
   async #releaseLease(): Promise<void> {

@@ -1,6 +1,8 @@
 import type { WatchedDatabase, WatchedSite } from "../../plan/catalog/index.ts";
 import type { ForwardTarget } from "../../plan/urls/index.ts";
 import type { PartEndpoint } from "../../program/cluster/part-connection.ts";
+import type { DatabaseClaim } from "../../plan/workloads/index.ts";
+import type { TraefikAddress } from "../../engine/diagnosis/redirect-loops.ts";
 import type { Member } from "../pods/live-app.ts";
 import type { LogStore } from "../pods/stored-logs.ts";
 import type { PublicRoute } from "../../engine/diagnosis/routes.ts";
@@ -20,6 +22,8 @@ export interface Outline {
   readonly isShared: boolean;
   readonly hasOwnHosts: boolean;
   readonly forwardTargets: readonly ForwardTarget[];
+  /** Set if a Traefik of quorum serves the stack: its own, or that of the cluster's owner. */
+  readonly traefik?: (TraefikAddress & { readonly isOwn: boolean }) | undefined;
   readonly prometheus?: PartEndpoint | undefined;
   readonly logStore?: (PartEndpoint & { readonly store: LogStore }) | undefined;
 }
@@ -45,8 +49,21 @@ export interface OutlinedMember extends Member {
   readonly route?: PublicRoute | undefined;
   /** Set if an exporter watches this service as a database. */
   readonly database?: { readonly engine: WatchedDatabase["engine"]; readonly port: number } | undefined;
+  /** The number of pods of each workload of this service that has no autoscaler, by its name. */
+  readonly replicas?: Readonly<Record<string, number>> | undefined;
+  /** The backups of this service's claims. */
+  readonly backups?: readonly OutlinedBackup[] | undefined;
+  /** The claims of the databases of this migration. */
+  readonly migrates?: readonly DatabaseClaim[] | undefined;
   /** Set if the latest release does not have it, so that nothing is wrong if it does not run. */
   readonly isOptional?: boolean;
+}
+
+export interface OutlinedBackup {
+  readonly volume: string;
+  readonly claim: string;
+  readonly cronJob: string;
+  readonly isDatabase: boolean;
 }
 
 /** Adds what may run although the latest release does not have it: the rest of an earlier release, or a service that `dev` has deployed. */

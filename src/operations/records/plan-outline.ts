@@ -2,6 +2,10 @@ import type { Config } from "../../config/parse.ts";
 import { hostsIn, serviceNamed } from "../../plan/calls/index.ts";
 import { noExporters } from "../../plan/catalog/index.ts";
 import { planConnections, uncalledServiceWarnings } from "../../plan/connections/index.ts";
+import { traefikAddress } from "../../engine/diagnosis/visitor-requests.ts";
+import { volumeBackups } from "../../plan/platform/index.ts";
+import { scaleOf, versionedName, workloadsOf } from "../../plan/services/index.ts";
+import { autoscalersOfService, dataVolumesOf, migratedClaims } from "../../plan/workloads/index.ts";
 import { forwardTargets } from "../../plan/urls/index.ts";
 import { secretIn } from "../../plan/util/index.ts";
 import { partEndpoint } from "../../program/cluster/part-connection.ts";
@@ -15,15 +19,17 @@ export function planOutline(config: Config): Outline {
   const { prometheus, victoriaLogs, loki } = config.monitoring;
   const store = victoriaLogs.enabled ? "victoriaLogs" : loki.enabled ? "loki" : undefined;
   const { appsNamespace, imageDirectory } = imageLocation(config);
+  const [traefik, dataOf] = [traefikAddress(config), outlineData(config)];
   return {
     format: outlineFormat,
-    members: membersOf(config).map((member) => outlineMember(member, config)),
+    members: membersOf(config).map((member) => ({ ...outlineMember(member, config), ...dataOf(member) })),
     namespaces: stackNamespaces(config),
     appsNamespace,
     imageDirectory,
     isShared: config.platform === "shared",
     hasOwnHosts: config.controlPlane.mode === "kubeadm",
     forwardTargets: forwardTargets(config),
+    ...(traefik && { traefik: { ...traefik, isOwn: config.ingress.offered === undefined } }),
     ...(prometheus.enabled && { prometheus: partEndpoint("prometheus", config) }),
     ...(store !== undefined && { logStore: { store, ...partEndpoint(store, config) } }),
     ...ownerLogStore(config),
@@ -51,6 +57,33 @@ export function stackNamespaces(config: Config): StackNamespace[] {
   return [...[...roles].map(([name, role]) => ({ name, role })), ...[...new Set(others)].map((name) => ({ name }))];
 }
 
+function outlineData(config: Config): (member: Member) => Pick<OutlinedMember, "backups" | "migrates"> {
+  const { services, backup } = config;
+  const backups = Map.groupBy(
+    backup === undefined ? [] : volumeBackups(services, backup.clone),
+    ({ service }) => service,
+  );
+  const migrations = migratedClaims(config);
+  return ({ name, kind }) => {
+    const migrates = kind === "job" ? migrations.get(name) : undefined;
+    const own = (kind === "service" ? backups.get(name) : undefined)?.map(({ volume, claim, job }) => ({
+      ...{ volume, claim, cronJob: job },
+      isDatabase: dataVolumesOf(services[name] ?? {}).includes(volume),
+    }));
+    return { ...(migrates && { migrates }), ...(own && { backups: own }) };
+  };
+}
+
+function replicasOf(name: string, config: Config): Record<string, number> {
+  const others = autoscalersOfService(name, config);
+  const counted = workloadsOf(config.services[name] as Config["services"][string]).flatMap(({ version, settings }) => {
+    const workload = versionedName(name, version);
+    const scale = settings.autoscale === undefined && !(workload in others) ? scaleOf(settings) : undefined;
+    return scale === undefined ? [] : [[workload, scale.minReplicas] as const];
+  });
+  return Object.fromEntries(counted);
+}
+
 function outlineMember(member: Member, config: Config): OutlinedMember {
   const { name, kind } = member;
   const service = kind === "service" ? config.services[name] : undefined;
@@ -74,6 +107,7 @@ function outlineMember(member: Member, config: Config): OutlinedMember {
     claims: Object.entries(service?.volumes ?? {}).map(
       ([volume, { claimName }]) => claimName ?? `${name}-${volume}|${volume}-${name}-[0-9]+`,
     ),
+    ...(service && { replicas: replicasOf(name, config) }),
     ...(route && { route }),
     ...(site && {
       requests: site.requests.flatMap(({ check, url }) => (secretIn(url) === undefined ? { check, url } : [])),

@@ -29,8 +29,12 @@ export interface Release {
   readonly unproven?: Unproven | undefined;
   /** Set if it has failed, and the app has the objects of another release. */
   readonly serving?: Serving | undefined;
-  /** Set if it has failed only because these workloads, by key, were down before and after it. Its objects then stay. */
+  /** The workloads, by key, that it has changed, and that were down before and after it. Its objects stay, but a rollback counts as failed. */
   readonly stillDown?: readonly string[] | undefined;
+  /** While it is unfinished: those of `unproven` that had no working pod before any release changed them. */
+  readonly downBefore?: readonly string[] | undefined;
+  /** The migrations that it has run; while it is unfinished, those that it is about to run. */
+  readonly migrated?: Migrated | undefined;
   /** The release that it restored. */
   readonly rollbackTo?: number | undefined;
   /** The latest checkout whose deployment had this result; later ones than `commit` changed no service or job. */
@@ -57,6 +61,15 @@ export interface Release {
   readonly images: Readonly<Record<string, string>>;
 }
 
+/** The migrations of a release. */
+export interface Migrated {
+  readonly jobs: readonly string[];
+  /** The claims of their databases, each with the copy of the data that it had. */
+  readonly data: readonly { readonly namespace: string; readonly name: string; readonly id: string }[];
+  /** The commands that restore the dumps from before them. */
+  readonly restores: readonly string[];
+}
+
 /** The release whose objects the app has. */
 export interface Serving {
   readonly number: number;
@@ -70,6 +83,12 @@ export const servingLine = ({ number, exceptions }: Serving): string =>
 
 /** Whether all objects of a release were written, and stayed. */
 export const hasServed = ({ result, stillDown }: Release): boolean => result === "deployed" || stillDown !== undefined;
+
+/** The releases whose objects the app may have: the last that has served and those after it. @param releases the latest first */
+export function recentReleases(releases: readonly Release[]): readonly Release[] {
+  const index = releases.findIndex(hasServed);
+  return index === -1 ? releases : releases.slice(0, index + 1);
+}
 
 /** The commit that was checked out, with what identifies it for a clone that does not have it. */
 export interface Checkout {

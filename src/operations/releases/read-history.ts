@@ -7,6 +7,7 @@ import { hasServed, type Release, releaseNumberOf } from "../records/release.ts"
 import { isRollback } from "../../config/rollback-run.ts";
 import type { PulumiConfig } from "../../engine/stack-file/read-stack.ts";
 import { imageLocation, unrecordedImages } from "../records/running-release.ts";
+import { keyOfObject } from "../../engine/runtime/objects.ts";
 import { hasNewSecret } from "./release-changes.ts";
 
 /**
@@ -47,9 +48,17 @@ export async function readHistory(
     const [whole = release] = await withApps(kubectl, id, [release]);
     return (await import("./restore-release.ts")).servedConfig(run, whole);
   };
+  const unproven = latest.unproven ?? (latest.result === "deployed" ? {} : undefined);
   return {
-    unproven: latest.unproven ?? (latest.result === "deployed" ? {} : undefined),
+    unproven,
     stillDown: latest.stillDown ?? [],
+    isBlameless: (workload) => {
+      const key = keyOfObject(workload);
+      if ((unproven !== undefined && !Object.hasOwn(unproven, key)) || latest.downBefore?.includes(key) === true)
+        return true;
+      const hasEnded = latest.result === "deployed" || latest.serving !== undefined;
+      return hasEnded && !hasNewSecret(workload, releases, run.secretVersions);
+    },
     isUnreleased: (workload) =>
       served !== undefined && unrecordedImages([workload], imageLocation(config), served).length > 0,
     hasNewSecret: (workload) => hasNewSecret(workload, releases, run.secretVersions),

@@ -12,6 +12,9 @@ import { describeFailure, Interrupted } from "../../system/errors.ts";
 import { personName } from "../../system/lock.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
 import type { Flags, Run } from "../stack/run.ts";
+import { notWorking } from "../../engine/rollout/undo-run.ts";
+import { afterAmendment, duringAmendment } from "./amend-release.ts";
+import { appliedMigrationLines } from "./applied-migrations.ts";
 import { appContent } from "./app-content.ts";
 import { describeCommit } from "./checkout.ts";
 import { publishRelease } from "./publish-release.ts";
@@ -32,6 +35,8 @@ import {
   appOf,
   digestsOf,
   hasServed,
+  type Migrated,
+  recentReleases,
   type Release,
   releaseName,
   releaseNumberOf,
@@ -56,6 +61,8 @@ export interface StartedRelease {
   readonly record: RolloutRecord | undefined;
   /** False if the run changes nothing of which a release consists. `release` is then the deployed one. */
   readonly isNew: boolean;
+  /** Set if `release` is the latest one, which gets the result of new secrets for these services. */
+  readonly amendment?: { readonly secrets: Release["secrets"]; readonly members: readonly string[] };
 }
 
 /** A release that cannot be stored is only a warning: the deployment matters more than its record. */
@@ -70,13 +77,15 @@ export const warnIfUnrecorded =
  * Records a deployment as an unfinished release, if it changes the stack.
  *
  * @param begun the result of the call before Pulumi had built the images
+ * @param migrated the migrations that it is about to run
  */
 export async function startRelease(
   run: Run,
   rollout: Rollout,
   begun: StartedRelease | undefined,
+  migrated?: Migrated,
 ): Promise<StartedRelease | undefined> {
-  const { stack, restores } = run;
+  const { stack, restores, keptApp } = run;
   const { config, kubectl } = await openStackCluster(stack);
   if (config.owner === undefined) return undefined;
   const id = { stack: stack.name, owner: config.owner };
@@ -84,16 +93,23 @@ export async function startRelease(
   // An earlier call may have updated the deployed release.
   const known = isStored ? begun.earlier : begun === undefined ? run.storedReleases : undefined;
   const earlier = known ?? (await listReleases(kubectl, id));
+  const { record } = rollout;
+  const common = { kubectl, config, id, earlier, record };
+  if (keptApp?.isWhole === false) {
+    await updateRelease(kubectl, id, duringAmendment(keptApp.release, record));
+    const amendment = { secrets: run.secretVersions, members: rollout.changed };
+    return { ...common, release: keptApp.release, pods: undefined, isNew: false, amendment };
+  }
   const readable = readableReleases(earlier);
   const [running] = await withApps(kubectl, id, readable.filter(({ result }) => result === "deployed").slice(0, 1));
   const images = imagesOf(config, rollout.images ?? Object.values(running?.images ?? {}));
-  const content = { ...contentOf(run, config, images, readable), outline: planOutline(config) };
+  const content = keptApp
+    ? copyOf(keptApp.release, run.secretVersions)
+    : { ...contentOf(run, config, images, readable), outline: planOutline(config) };
   const changes = running && releaseChanges(running, content);
   const [stored] = earlier;
   const number = stored === undefined ? 1 : releaseNumberOf(stored) + 1;
   const changesApp = rollout.changed.some((app) => Object.hasOwn({ ...config.services, ...config.jobs }, app));
-  const { record } = rollout;
-  const common = { kubectl, config, id, earlier, record };
   if (!isStored && running?.number === number - 1 && changes?.length === 0 && !changesApp) {
     // With `--target`, the other workloads may differ from this checkout.
     const isWhole = run.options.targets === undefined && rollout.images !== undefined;
@@ -114,6 +130,8 @@ export async function startRelease(
     rollbackTo: restores?.rollbackTo,
     changes,
     unproven: record?.unproven,
+    downBefore: record?.downBefore,
+    migrated,
     ...content,
   };
   const [pods] = await Promise.all([
@@ -129,13 +147,20 @@ function withUnproven(release: Release, record: RolloutRecord | undefined): Rele
   return { ...release, unproven: isProven ? undefined : record?.unproven };
 }
 
+type Content = Omit<Release, "number" | "time" | "user" | "result">;
+
+function copyOf(release: Release, secrets: Release["secrets"]): Content {
+  const { config, app, appNamespace, images, rebuilds, advice, checkout, promotedFrom, outline } = release;
+  return { config, app, appNamespace, images, rebuilds, advice, checkout, promotedFrom, outline, secrets };
+}
+
 /** What a run deploys. @param earlier the releases before it, the latest first */
 function contentOf(
   { stack, restores, options, ...run }: Run<Flags<"build">>,
   { namespaces }: Config,
   images: Release["images"],
   earlier: readonly Release[],
-): Omit<Release, "number" | "time" | "user" | "result"> {
+): Content {
   const config = restores?.config ?? withoutSecrets(stack.sections());
   const app = restores?.app ?? appContent(stack.sections());
   const running = earlier.find(({ result }) => result === "deployed");
@@ -160,6 +185,8 @@ interface ReleaseEnd {
   readonly line: string;
   /** Whether a rollback is the way out, as the app may now have the objects of several releases. @default false */
   readonly needsRollback?: boolean;
+  /** The lines about the migrations that stay applied. @default none */
+  readonly migrations?: readonly string[];
 }
 
 /** Stores the result of a release. @returns undefined if the run has added none */
@@ -168,13 +195,18 @@ export async function finishRelease(
   result: Release["result"],
   log: Run["log"],
 ): Promise<ReleaseEnd | undefined> {
-  const { kubectl, config, id, earlier, record } = started;
+  const { kubectl, config, id, earlier, record, amendment } = started;
+  if (amendment !== undefined) return finishAmendment(started, result === "failed" ? undefined : amendment);
+  const down = [...(record?.stillDown ?? [])];
+  const stillDown = down.length === 0 || result === "partial" ? undefined : down.map(([key]) => key);
   if (!started.isNew) {
-    const updated = withUnproven(started.release, record);
-    if (!isDeepStrictEqual(updated.unproven, started.release.unproven)) await updateRelease(kubectl, id, updated);
+    const updated = withUnproven({ ...started.release, ...(result === "deployed" && { stillDown }) }, record);
+    if (!isDeepStrictEqual(present(updated), present(started.release))) await updateRelease(kubectl, id, updated);
     return undefined;
   }
-  const release = withUnproven({ ...started.release, result, ...(result === "failed" && outcomeOf(started)) }, record);
+  const downBefore = result === "deployed" ? undefined : started.release.downBefore;
+  const ended = { ...started.release, result, stillDown, downBefore };
+  const release = withUnproven({ ...ended, ...(result === "failed" && outcomeOf(started)) }, record);
   await Promise.all([
     // Only now does the namespace of a new stack exist. A release that has not served is never restored.
     hasServed(release) &&
@@ -188,12 +220,40 @@ export async function finishRelease(
     updateRelease(kubectl, id, release),
     deleteReleases(kubectl, id, expiredReleases(earlier)),
   ]);
-  if (result === "failed") return describeFailed({ ...started, release });
-  return { line: `${releaseName(release)} is ${result === "partial" ? "partly " : ""}deployed` };
+  if (result === "failed") {
+    const releases = [release, ...readableReleases(earlier)];
+    const serving = release.serving?.number ?? releases.find(hasServed)?.number;
+    // A rollback has named them before it began.
+    const namesMigrations = serving !== undefined && release.rollbackTo === undefined;
+    const migrations = namesMigrations ? await appliedMigrationLines(kubectl, releases, serving) : [];
+    return { ...(await describeFailed({ ...started, release })), migrations };
+  }
+  const except =
+    down.length === 0 ? "" : `, except that ${list(down.map(([, { metadata }]) => notWorking(metadata.name)))}`;
+  return { line: `${releaseName(release)} is ${result === "partial" ? "partly " : ""}deployed${except}` };
+}
+
+/** @param change undefined if the pods have failed */
+async function finishAmendment(
+  { kubectl, id, release, record, earlier }: StartedRelease,
+  change: StartedRelease["amendment"],
+): Promise<ReleaseEnd> {
+  const amended = afterAmendment(release, record, change);
+  await updateRelease(kubectl, id, amended);
+  if (amended.serving !== undefined) return { line: servingLine(amended.serving) };
+  const needsRollback =
+    change === undefined &&
+    record?.returned === undefined &&
+    release.serving === undefined &&
+    lastDeployed(earlier) !== undefined;
+  return {
+    line: `the app may still be a mix of releases, as ${releaseName(release)} is ${release.result}`,
+    needsRollback,
+  };
 }
 
 /** Which release the app has after a failed one, if that is certain. */
-function outcomeOf({ release, earlier, record }: StartedRelease): Pick<Release, "serving" | "stillDown" | "outline"> {
+function outcomeOf({ release, earlier, record }: StartedRelease): Pick<Release, "serving" | "outline"> {
   const releases = readableReleases(earlier);
   const served = releases.find(hasServed);
   if (served === undefined) return {};
@@ -206,19 +266,19 @@ function outcomeOf({ release, earlier, record }: StartedRelease): Pick<Release, 
   const number = served.serving?.number ?? served.number;
   const { stillDown, returned } = record ?? {};
   if (stillDown !== undefined) {
-    const down = [...stillDown.values()].map(({ metadata }) => `${metadata.name} does not work`);
+    const down = [...stillDown.values()].map(({ metadata }) => notWorking(metadata.name));
     const target = release.rollbackTo ?? number;
-    return {
-      stillDown: [...stillDown.keys()],
-      serving: { number: target, exceptions: [...keptBy(release, target), ...down] },
-    };
+    return { serving: { number: target, exceptions: [...keptBy(release, target), ...down] } };
   }
   if (returned === undefined) return {};
   const sections = new Set(otherChanges(served.config, release.config).map((key) => `quorum:${key.split(".")[0]}`));
   const others = sections.size === 0 ? [] : [`the changes of ${list([...sections])} are not undone`];
   // Commands such as `status` take the services and jobs from the latest release.
   const { members = [] } = served.outline ?? release.outline ?? {};
-  const held = release.outline?.members.filter(({ name }) => returned.held.has(name)) ?? [];
+  // What is held may be of an earlier release that has failed, too.
+  const held = [release, ...recentReleases(releases)]
+    .toReversed()
+    .flatMap(({ outline }) => outline?.members.filter(({ name }) => returned.held.has(name)) ?? []);
   const running = new Map([...members, ...held].map((member) => [`${member.kind} ${member.name}`, member]));
   return {
     serving: { number, exceptions: [...keptBy(served, number), ...returned.exceptions, ...others] },

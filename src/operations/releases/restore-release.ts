@@ -7,6 +7,7 @@ import { InputError, list, withoutKeys } from "../../plan/util/index.ts";
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
 import { appContent, unrestorableKeys, wholeConfig } from "./app-content.ts";
+import { appliedMigrationLines } from "./applied-migrations.ts";
 import { readCheckout, relationTo } from "./checkout.ts";
 import { chooseRelease } from "./choose-release.ts";
 import { manifestsLocation, readManifestCommits } from "./git-history.ts";
@@ -86,6 +87,7 @@ export async function restoreRelease(run: Run, number: number | undefined): Prom
   );
   log(`secret values and data stay as they are${jobs.length === 0 ? "" : `; ${list(jobs)} will not run`}`);
   for (const line of exceptionLines(target, restores.config, running)) log(line);
+  for (const line of await appliedMigrationLines(kubectl, releases, target.number)) log(line);
   const lost = unrestorableKeys(target, stack.sections());
   if (lost.length > 0)
     log(`warning: release ${target.number} does not have the values of ${list(lost)}, so they are as in this checkout`);

@@ -8,6 +8,7 @@ import { identityOf, type KubeObject } from "../../engine/runtime/objects.ts";
 import { jobLabel } from "../../plan/jobs/index.ts";
 import { pause } from "../../system/process.ts";
 import { isActive, titleOf } from "../jobs/live-runs.ts";
+import { cancelHint } from "../jobs/long-migrations.ts";
 import type { Run } from "./run.ts";
 import { membersOf } from "../pods/live-app.ts";
 import { migrationsOf, withLogsOf } from "./migration-logs.ts";
@@ -44,10 +45,9 @@ export async function awaitEarlierMigrations(run: Run, kubectl: Kubectl): Promis
       const pods = await read("pods", jobLabel);
       const running = earlier.find((job) => hasRunningPod(job, pods));
       if (running === undefined) return;
-      const { name, namespace } = running.metadata;
       if (running !== awaited)
         run.log(
-          `waiting for the job ${nameOf(running)} of an earlier deployment, which still runs; only if it hangs, stop it with kubectl delete job ${name} -n ${namespace}`,
+          `waiting for the job ${nameOf(running)} of an earlier deployment, which still runs; ${cancelHint(nameOf(running), run.stack.name)}`,
         );
       awaited = running;
       if (performance.now() > ends)

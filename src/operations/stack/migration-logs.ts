@@ -6,6 +6,7 @@ import type { KubeObject } from "../../engine/runtime/objects.ts";
 import { repeatDuring } from "../../system/concurrency.ts";
 import { openStackCluster } from "./open-cluster.ts";
 import type { Run } from "./run.ts";
+import { isLongMigration, longMigrationLine } from "../jobs/long-migrations.ts";
 import { linePrinter } from "../pods/follow-logs.ts";
 import { type Member, membersOf, readMembers } from "../pods/live-app.ts";
 import { type LogLine, PodLogs } from "../pods/pod-logs.ts";
@@ -44,6 +45,8 @@ export async function withLogsOf<Result>(
   /** Pods of earlier deployments. */
   let earlier: ReadonlySet<string> | undefined;
   const shown = new Set<string>();
+  /** The pods that were said to run for long. */
+  const named = new Set<string>();
   const printLine = linePrinter(log, jobs);
   const print = (line: LogLine) => {
     shown.add(line.source);
@@ -54,6 +57,8 @@ export async function withLogsOf<Result>(
     logs ??= new PodLogs({ kubectl, print, showsUnmasked: false });
     const live = await readMembers(kubectl, jobs, "pods");
     earlier ??= new Set(live.flatMap(({ pods }) => pods.filter(isOld)).map(({ metadata }) => metadata.name));
+    for (const pod of live.flatMap(({ pods }) => pods).filter(isLongMigration))
+      if (!named.has(pod.metadata.name) && named.add(pod.metadata.name)) log(longMigrationLine(pod, stack.name));
     logs.follow(live.map((job) => ({ ...job, pods: job.pods.filter(({ metadata }) => !earlier?.has(metadata.name)) })));
   };
   const drain = async (): Promise<void> => {

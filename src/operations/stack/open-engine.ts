@@ -24,6 +24,7 @@ import { openStackCluster } from "./open-cluster.ts";
 import { deployTimeoutSeconds } from "./deploy-timeout.ts";
 import type { Log } from "../../system/output.ts";
 import type { Run } from "./run.ts";
+import { migratedClaims } from "../../plan/workloads/index.ts";
 import { verboseOnly } from "../../system/progress.ts";
 import { declareFrom, programArguments } from "./program-arguments.ts";
 
@@ -195,6 +196,7 @@ export async function openSession(run: Run, secrets: "required" | "available" = 
     timeoutSeconds: deployTimeoutSeconds(options, config),
     hasTimeout: options.hasTimeout,
     services: serviceNamespaces(config),
+    migrations: migratedClaims(config),
     visitors: visitorRequests(config),
     offNodes: run.offNodes,
     skipsHosts: run.skipsHosts,

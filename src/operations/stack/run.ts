@@ -39,6 +39,16 @@ export interface Advice {
   readonly omitted: ReadonlySet<string>;
 }
 
+/** The app to which a run gives new secrets. */
+export interface KeptApp {
+  /** Whether it has the objects of one release. */
+  readonly isWhole: boolean;
+  /** That release, which the run copies; otherwise the latest, which gets its result. */
+  readonly release: Release;
+  /** The stack with the app of each later release that may have given the secrets to further pods. */
+  readonly laterApps: readonly Stack[];
+}
+
 /** One run of an operation: what its steps get. `Own` has the arguments that only this operation takes. */
 export interface Run<Own = object> {
   readonly options: StackArguments & Own;
@@ -60,6 +70,8 @@ export interface Run<Own = object> {
   readonly defersHostSteps?: boolean;
   /** Set if the app is that of a release instead of the checkout's: what the new release records. */
   readonly restores?: Pick<Release, "commit" | "checkout" | "config" | "app" | "rollbackTo">;
+  /** Set by `secret set`, which changes nothing else of the app. */
+  readonly keptApp?: KeptApp;
   /** Set by `checkCheckout`, in a Git repository. */
   readonly checkout?: Checkout | undefined;
   /** Set once the run holds the stack's Lease: the ConfigMaps of the releases before its own, the latest first. */

@@ -37,3 +37,4 @@ export {
 export { splitPem } from "./own-certificates.ts";
 export { overlapOf, type RouteClaim, routeClaims } from "./route-claims.ts";
 export { redirectedHostnames, wwwCounterpart, wwwRedirect } from "./www-redirects.ts";
+export { maintenanceAnnotation, maintenanceHeader, maintenanceSnippet, snippetAnnotation } from "./maintenance-page.ts";

@@ -5,7 +5,8 @@ import type { IngressSettings } from "./ingress.ts";
 export type AnnotatedRoute = Pick<IngressSettings, "api" | "annotations">;
 
 /**
- * Annotations of ingress-nginx that Traefik supports. Snippets are not among them: Traefik is started without them.
+ * Annotations of ingress-nginx that Traefik supports. Snippets are not among them: it knows only some directives, and
+ * `maintenance on` owns that annotation.
  *
  * @see https://github.com/traefik/traefik/blob/v3.7.13/pkg/provider/kubernetes/ingress-nginx/annotations.go
  */

@@ -38,6 +38,7 @@ export {
   claimBackup,
   claimRepository,
   dataVolumesAnnotation,
+  newVolumeAnnotation,
   type Drill,
   drillLabel,
   drillOf,

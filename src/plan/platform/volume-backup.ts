@@ -80,6 +80,9 @@ export const prepareContainer = "prepare-database";
 /** Annotation of a drill's CronJob: the service's other volumes, as JSON, which a restore mounts instead of empty ones. */
 export const dataVolumesAnnotation = "quorum.dev/data-volumes";
 
+/** Annotation of a backup's CronJob: the UID of a claim that it does not back up, as the store has the backups of an earlier one. */
+export const newVolumeAnnotation = "quorum.dev/new-volume";
+
 /** Name of local-path's StorageClass for the volumes of drills. */
 export const scratchClassName = "local-path-scratch";
 

@@ -29,6 +29,7 @@ export {
   scaleOf,
   type ScaleSettings,
   type WorkloadKind,
+  overrideAnnotation,
 } from "./scaling.ts";
 export { serviceDefaults } from "./service-defaults.ts";
 export { planSpread, sameNodeRule, type PodHost, podHosts, type Spreading } from "./spread.ts";

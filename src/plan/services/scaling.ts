@@ -94,3 +94,6 @@ export function scaleMetrics(
     ...(memoryPercent === undefined ? [] : [{ name: "memory" as const, percent: memoryPercent }]),
   ];
 }
+
+/** Annotation of an object that `scale`, `job suspend` or `maintenance on` has changed: who did so, when, and to what. */
+export const overrideAnnotation = "quorum.dev/override";

@@ -1,5 +1,5 @@
 export { manifestWorkloads } from "./manifest-workloads.ts";
-export { migratedDatabases } from "./migrated-databases.ts";
+export { type DatabaseClaim, dataVolumesOf, migratedClaims, migratedDatabases } from "./migrated-databases.ts";
 export { autoscalersOfService, ignoredReplicaWarnings } from "./autoscalers.ts";
 export { backupNotes } from "./backup-notes.ts";
 export { stackBackups } from "./claim-backups.ts";

@@ -58,7 +58,7 @@ async function statusWith({ isMarked = true, readsNodes = true }) {
     return new Promise(() => undefined);
   });
   const outline = { members: [web], hasOwnHosts: true } as unknown as Outline;
-  const settings = { kubectl, outline, isNamed: false, checksAll: true, nodeSeconds: 1 };
+  const settings = { kubectl, stack: "dev", outline, isNamed: false, checksAll: true, nodeSeconds: 1 };
   const { checkPods } = await readStatus([web], settings);
   return { ...(await checkPods()), hasAsked };
 }

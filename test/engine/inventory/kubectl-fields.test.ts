@@ -48,8 +48,8 @@ const live = deployment(["MODE", "DEBUG", "INJECTED", "SHARED"], { [restartedAt]
 
 test("lists what only kubectl added, without its value: no restart, no replicas, no field of the program or a controller", async () => {
   const [paths = []] = (await findKubectlFields(new FakeCluster([]).kubectl, [{ object, live }])).values();
-  expect(kubectlFieldsLine(object, paths, true)).toBe("! web has env[DEBUG] from kubectl; up removes it");
-  expect(kubectlFieldsLine(object, paths, false)).toContain("up keeps it, unless quorum:edition is 3");
+  expect(kubectlFieldsLine(object, paths, "removes")).toBe("! web has env[DEBUG] from kubectl; up removes it");
+  expect(kubectlFieldsLine(object, paths, "keeps")).toContain("up keeps it, unless quorum:edition is 3");
 });
 
 test("never lists the keys of a Secret", async () => {

@@ -36,7 +36,7 @@ const changeOf = (wanted: KubeObject, live: KubeObject | undefined): ObjectChang
 const planOf = (...changes: ObjectChange[]) => ({ changes }) as unknown as ChangePlan;
 
 test.each([
-  ["a manual change", web(0, 1), web(2, 3), ["Deployment apps/web was changed outside Pulumi (spec.replicas)"]],
+  ["a manual change", web(0, 1), web(2, 3), ["Deployment apps/web was changed outside Pulumi (replicas)"]],
   [
     "a manual image",
     web(0, 1, unknown),

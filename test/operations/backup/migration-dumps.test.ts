@@ -80,11 +80,11 @@ async function deploy({ config = {}, options, deployment, job = migration("migra
   const run = { stack, options: { stack: "prod", timeoutSeconds: 9, ...options }, log: said.push.bind(said) };
   const changes = [{ object: job, live, action: "create", fields: [], desired: {} }];
   const plan = { cluster: { kubectl: kubectl(), plan: { changes } }, contextHash: () => context };
-  const mark = await guardMigrations({ ...run, plan } as unknown as PlannedRun, {
+  const migrations = await guardMigrations({ ...run, plan } as unknown as PlannedRun, {
     app: { from: "checkout" },
     ...deployment,
   });
-  await mark?.();
+  await migrations?.mark();
 }
 
 describe("a database is dumped", () => {

@@ -77,16 +77,19 @@ test("before edition 4, only the service that asks for it returns, so no release
   expect(objects()).toEqual(before);
 });
 
-test("a hotfix that also changes a broken worker names its targets, and a later failure keeps what they deployed", async () => {
+test("a hotfix stays although it also changes a broken worker, and a later failure returns to it", async () => {
   const { run, objects, damage } = await deployed({ web: web(), worker: worker() });
   damage("worker");
   const fixed = { web: web({ V: "2" }), worker: worker({ V: "2" }) };
-  const [, targets] = /worker was already down; .*: (--target .*)/.exec(await run("up", 1, fixed)) ?? [];
-  await run(`up ${targets}`, 0, fixed);
+  const text = await run("up", 1, fixed);
+  expect(text).toContain("release 2 is deployed, except that worker does not work");
   const hotfix = objects()["Deployment/apps/web"];
   expect(JSON.stringify(hotfix)).toContain('{"name":"V","value":"2"}');
-  expect(await run("up", 1, { web: web(crash), worker: worker() })).not.toMatch(/release \d serves/);
+  expect(await run("up", 1, { ...fixed, web: web(crash) })).toContain("release 2 serves");
   expect(objects()["Deployment/apps/web"]).toEqual(hotfix);
+  await run(/npx quorum (scale .*) --stack qa\n$/.exec(text)?.[1] ?? "", 0, fixed);
+  await run("up", 0, fixed);
+  await run("status", 0, fixed);
 });
 
 test("a rollback stays although a worker that it changes is still down, and later failures return to it", async () => {

@@ -293,21 +293,30 @@ test("a value among the arguments is not repeated, and a $ in an env file is not
   expect(writes).toEqual([]);
 });
 
-test.each([3, 4])("after a failed release of edition %i, the release that serves gets a new value", async (edition) => {
-  const { run, set, running, deployment } = await team();
-  const release = (digit: string, version: string): Clone => ({
-    ...{ edition, version, web: { image: "web" } },
-    sections: {
-      images: { registry: "127.0.0.1:1", builds: { web: { context: "app", digest: `sha256:${digit.repeat(64)}` } } },
-    },
-  });
-  await run("up", { ...release("1", "good"), env: local("value-1") });
-  expectOutput(await run("up --timeout 1", release("2", broken)), "release 2 failed", 1);
-  expectOutput(await set("value-2", "", release("2", broken)), /stays at release 1[^]*the pods run with the new value/);
-  expect(running()).toEqual({ PAY_KEY: "value-2" });
-  expect(deployment()).toContain("sha256:1111");
-  expect(deployment()).not.toContain(broken);
-});
+test.each([3, 4])(
+  "after a failed release of edition %i, a new value reaches the release that served",
+  async (edition) => {
+    const { run, set, running, deployment } = await team();
+    const release = (digit: string, version: string): Clone => ({
+      ...{ edition, version, web: { image: "web" } },
+      sections: {
+        images: { registry: "127.0.0.1:1", builds: { web: { context: "app", digest: `sha256:${digit.repeat(64)}` } } },
+      },
+    });
+    await run("up", { ...release("1", "good"), env: local("value-1") });
+    expectOutput(await run("up --timeout 1", release("2", broken)), "release 2 failed", 1);
+    const result = await set("value-2", " --timeout 1", release("2", broken));
+    if (edition === 4) expectOutput(result, "the pods run with the new value");
+    else {
+      // Without the automatic rollback, no new pod starts.
+      expectOutput(result, /the new value is saved\nto undo it: npx quorum rollback --stack live\n$/, 1);
+      expectOutput(await run("rollback", release("2", broken)), "release 3 is deployed");
+    }
+    expect(running()).toEqual({ PAY_KEY: "value-2" });
+    expect(deployment()).toContain("sha256:1111");
+    expect(deployment()).not.toContain(broken);
+  },
+);
 
 test.each(["partial", "unfinished"] as const)(
   "a new value neither completes nor undoes a release that is %s",
@@ -317,16 +326,10 @@ test.each(["partial", "unfinished"] as const)(
     await run("up --target Deployment/web", { version: "later" });
     const record = cluster.objects.find(({ kind, metadata }) => kind === "ConfigMap" && metadata.name.endsWith(".2"));
     cluster.put(releaseObject({ stack: "live", owner: "shop-1" }, { ...parseRelease(record as KubeObject), result }));
-    const before = deployment();
-    expectOutput(
-      await set("value-2"),
-      new RegExp(`release 2 is ${result}.*services.web.env.V.* quorum rollback 1 `),
-      1,
-    );
-    expect(deployment()).toBe(before);
+    expectOutput(await set("value-2"), new RegExp(`release 2 is ${result}\nthe pods run with the new value`));
+    expect([running(), deployment()]).toEqual([{ PAY_KEY: "value-2" }, expect.stringContaining('"later"')]);
     expectOutput(await run("rollback 1"), "release 3 is deployed");
-    expectOutput(await set("value-2"), "the pods run with the new value");
-    expect(running()).toEqual({ PAY_KEY: "value-2" });
+    expect([running(), deployment()]).toEqual([{ PAY_KEY: "value-2" }, expect.not.stringContaining('"later"')]);
   },
 );
 
@@ -347,10 +350,10 @@ test("a value reaches the pods if it is set again after a failure, and the clone
   expectOutput(await set("value-3", "", moved), "differs from release 3 in namespaces.apps", 1);
 });
 
-test("without a deployed release, a new value fails unless it is staged", async () => {
+test("while the first release does not start, a new value fails unless it is staged", async () => {
   const { run, set, running } = await team();
   await run("up --timeout 1", { version: broken, env: local("value-1") });
-  expectOutput(await set("value-2"), /the old value stays in Secret apps.web-env; .* npx quorum up/, 1);
+  expectOutput(await set("value-2", " --timeout 1"), "the new value is saved", 1);
   expectOutput(await set("value-2", " --stage"), "no pod has changed");
   expectOutput(await run("up"), "release 2 is deployed");
   expect(running()).toEqual({ PAY_KEY: "value-2" });

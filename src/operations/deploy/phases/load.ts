@@ -80,8 +80,7 @@ async function open(given: DeployRun, deployment: Deployment): Promise<DeployRun
   ]);
   StackLock.readAhead(run);
   return inSequence(run, deployment, [
-    // `secret set` has asked before it stored the value.
-    ...(app.from === "serving" ? [] : [requireDeployAccess]),
+    requireDeployAccess,
     // A stack without an owner has no release.
     ...(app.from === "release" ? [] : [ensureOwner]),
     selectEngine,

@@ -8,6 +8,7 @@ import { openSession, usesPulumi } from "../../stack/open-engine.ts";
 import { moveReleases } from "../../stack/renamed-stack.ts";
 import { violatesPolicy } from "../check-plan.ts";
 import type { CheckedRun, Deployment, PreparedRun } from "../deployment.ts";
+import { printOverrides } from "../print-overrides.ts";
 import { buildBeforeHosts, copyPromotedImages, mirrorImages } from "../prepare-images.ts";
 import { inSequence } from "../run-steps.ts";
 import type { StackLock } from "../stack-lock.ts";
@@ -52,6 +53,7 @@ export async function prepare(
   };
   const prepared = await compareAgain(locked, deployment, hasCluster);
   deployer.printChanges?.(prepared.plan);
+  printOverrides(prepared);
   return { ...prepared, plan: (await deployer.pushImages?.(prepared.plan)) ?? prepared.plan };
 }
 
@@ -59,8 +61,8 @@ export async function prepare(
 async function compareAgain(run: CheckedRun, deployment: Deployment, hasCluster: boolean): Promise<PreparedRun> {
   const { recordsRelease = true, needsAll = false, followsPassword = false, repairsHosts = false } = deployment;
   const { deployer, plan: first } = run;
-  const mayWrite = hasCluster && !first.isSettled;
-  const earlierMigrations = mayWrite
+  const mayWriteJobs = hasCluster && !first.isSettled && run.keptApp === undefined;
+  const earlierMigrations = mayWriteJobs
     ? await awaitEarlierMigrations(run, (await openStackCluster(run.stack)).kubectl)
     : [];
   using _reading = shareReads();

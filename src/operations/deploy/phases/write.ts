@@ -7,8 +7,9 @@ import { migrationsOf, withJobLogs } from "../../stack/migration-logs.ts";
 import { usesPulumi } from "../../stack/open-engine.ts";
 import { holdCertificates } from "../certificate-steps.ts";
 import type { Deployment, PreparedRun, WrittenRun } from "../deployment.ts";
-import { guardMigrations } from "../guard-migrations.ts";
+import { guardMigrations, type Migrations } from "../guard-migrations.ts";
 import { watchOldPods } from "../killed-pods.ts";
+import { inSequence } from "../run-steps.ts";
 import { recordHostSteps } from "../unchanged-hosts.ts";
 
 /** Lets the engine change the objects. A failure is part of the result, which `record` has to store first. */
@@ -18,26 +19,29 @@ export async function write(run: PreparedRun, deployment: Deployment): Promise<W
   const outages = new OutageWait(options.timeoutSeconds, log);
   const oldPods = recordsRelease && !plan.isSettled ? watchOldPods(run) : undefined;
   let release: StartedRelease | undefined;
+  let migrations: Migrations | undefined;
   let unsavedSecrets: readonly Addition[] | undefined;
   const onRollout = async (rollout: Rollout): Promise<void> => {
-    if (recordsRelease) release = (await startRelease(run, rollout, release).catch(warnIfUnrecorded(log))) ?? release;
+    if (recordsRelease)
+      release =
+        (await startRelease(run, rollout, release, migrations?.pending).catch(warnIfUnrecorded(log))) ?? release;
     unsavedSecrets ??= await saveSecrets(run);
   };
   const deploy = async () => {
-    const markMigrations = await guardMigrations(run, deployment);
+    migrations = await guardMigrations(run, deployment);
     // The direct engine has run all host steps by now, so a rollout that fails can be rolled back without them.
     const hasRunSteps = !usesPulumi(run) && run.hosts !== undefined;
-    await Promise.all([holdCertificates(run), hasRunSteps && recordHostSteps(run)]);
-    return { markMigrations, ...(await deployer.write(plan, { history, earlierMigrations, onRollout, onApplied })) };
+    await Promise.all([inSequence(run, deployment, [holdCertificates]), hasRunSteps && recordHostSteps(run)]);
+    return deployer.write(plan, { history, earlierMigrations, onRollout, onApplied });
   };
   const result = await withJobLogs(
     run,
-    plan.isSettled ? [] : [...migrationsOf(run.stack.config()), ...followedJobs],
+    plan.isSettled || run.keptApp ? [] : [...migrationsOf(run.stack.config()), ...followedJobs],
     deploy,
   ).catch((failure: unknown) => ({ outputs: {}, failure }));
   const dispose = async (): Promise<void> => {
     outages[Symbol.dispose]();
     await oldPods?.[Symbol.asyncDispose]();
   };
-  return { ...run, ...result, release, unsavedSecrets, oldPods, outages, [Symbol.asyncDispose]: dispose };
+  return { ...run, ...result, release, migrations, unsavedSecrets, oldPods, outages, [Symbol.asyncDispose]: dispose };
 }
