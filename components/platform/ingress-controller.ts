@@ -1,5 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { maintenanceAnnotation } from "../../src/plan/ingress/index.ts";
 import { hostService } from "./host-service.ts";
 import { partAccount, partConfig, partDaemonSet, partDeployment, partMetadata } from "./part-pods.ts";
 import { selectingService, servicePort } from "./part-services.ts";
@@ -64,7 +65,7 @@ export class IngressController extends pulumi.ComponentResource {
     this.className = new k8s.networking.v1.IngressClass(
       `${name}-class`,
       {
-        metadata: { name: className, labels: selector },
+        metadata: { name: className, labels: selector, annotations: { [maintenanceAnnotation]: "true" } },
         spec: { controller: controllerOf(namespace) },
       },
       { parent: this, dependsOn: [workload] },

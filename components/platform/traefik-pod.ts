@@ -226,6 +226,8 @@ function traefikArgs(
     `${ingress}=true`,
     `${ingress}.httpEntryPoint=web`,
     `${ingress}.httpsEntryPoint=websecure`,
+    // For the page of `maintenance on`. Traefik interprets a few directives itself, none of which reads a file or runs code.
+    `${ingress}.allowSnippetAnnotations=true`,
     // Services can be idle for any length of time: slow responses, and idle WebSockets. The timeout would also apply to an idle connection,
     // whose next request would then fail.
     `${ingress}.proxyReadTimeout=0`,

@@ -8,7 +8,7 @@ groups:
         expr: |
           max by (namespace, service, check, url) (last_over_time(probe_http_status_code{job="quorum-sites"}[2m]))
             unless on (namespace, service)
-          service:pods_wanted:sum == 0
+          (service:pods_wanted:sum == 0 or service:contained:info)
       # A public URL that redirects to itself, and sets no cookie with which a browser could get further.
       - record: site:loop:bool
         expr: |

@@ -197,6 +197,24 @@ export const commands: Readonly<Record<string, Command>> = {
     options: [...cluster, "timeout"],
     load: async () => (await import("./commands/restart.ts")).restart,
   },
+  scale: {
+    group: "everyday",
+    summary: "stop or resize a service, until reset undoes that",
+    arguments: ["SERVICE", "NUMBER|reset"],
+    options: inCluster,
+    suggestFor: ["stop", "pause"],
+    load: async () => (await import("./commands/containment.ts")).scale,
+  },
+  maintenance: {
+    group: "operations",
+    summary: "answer visitors with a page and the status 503, or end that",
+    options: cluster,
+    subcommands: {
+      on: { summary: "show visitors the maintenance page", arguments: ["[SERVICE…]"], options: ["message"] },
+      off: { summary: "show visitors the app again", arguments: ["[SERVICE…]"], options: [] },
+    },
+    load: async () => (await import("./commands/containment.ts")).maintenance,
+  },
   open: {
     group: "everyday",
     summary: "forward a local port to a service or a dashboard",
@@ -502,7 +520,7 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   job: {
     group: "operations",
-    summary: "list jobs or run one now",
+    summary: "list jobs, run or cancel one, or suspend its schedule",
     options: cluster,
     subcommands: {
       list: { summary: "list the jobs and their runs", options: ["json"], ignores: ["timeout"] },
@@ -512,6 +530,9 @@ export const commands: Readonly<Record<string, Command>> = {
         options: ["timeout"],
         meanings: { timeout: { help: "how long to wait for the run (default: the job's deadline)" } },
       },
+      cancel: { summary: "end the current run of a job", arguments: ["NAME"], options: ["timeout"] },
+      suspend: { summary: "stop the schedule of a job, until it is resumed", arguments: ["NAME"], options: [] },
+      resume: { summary: "undo job suspend", arguments: ["NAME"], options: [] },
     },
     load: async () => (await import("./commands/job.ts")).job,
   },

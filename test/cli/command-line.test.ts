@@ -86,8 +86,8 @@ describe("positional arguments", () => {
   });
 
   test.each([
-    ["job", "job needs a subcommand: list or run"],
-    ["job start", '"start" is not a subcommand of job; use list or run'],
+    ["job", "job needs a subcommand: list, run, cancel, suspend or resume"],
+    ["job start", '"start" is not a subcommand of job; use list, run, cancel, suspend or resume'],
     ["job rnu", '"rnu" is not a subcommand of job; did you mean job run?'],
     ["job run", "an argument is missing; usage: job run NAME"],
     ["job run a b", '"b" is not expected; usage: job run NAME'],

@@ -126,6 +126,7 @@ const samples: Readonly<Record<string, readonly string[]>> = {
   ...{ "github comment": ["images.json"], "github reviewed": ["STACK"], "github approved": ["STACK"] },
   ...{ "ephemeral prune": ["--older-than 0h"], render: ["--out out"], bundle: ["--out out.tar"] },
   ...{ "control-plane replace": ["one"], "control-plane upgrade": ["1.37.2"] },
+  ...{ scale: ["db 0", "db reset"], "job suspend": ["tidy"], "job resume": ["tidy"], "job cancel": ["tidy"] },
   ...{ "job run": ["tidy"], "alert test": ["team"], completion: ["bash"] },
   ...{ "secret set": ["--env-file secrets.env", "--env-file secrets.env --stage"], "secret rotate": ["app"] },
   "secret unset": ["services.db.secrets.env.KEY"],

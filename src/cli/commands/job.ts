@@ -11,10 +11,12 @@ import { createRun } from "../create-run.ts";
 import { openStackCluster } from "../../operations/stack/open-cluster.ts";
 import { showProgress } from "../progress/show-progress.ts";
 
-/** `npx quorum job list | run NAME`: the jobs of a stack. */
+/** `npx quorum job`: the jobs of a stack. */
 export async function job(argv: string[]): Promise<number> {
   const { subcommand, words, options } = readWords("job", argv);
   const [target = ""] = words;
+  if (subcommand !== "list" && subcommand !== "run")
+    return (await import("./containment.ts")).containJob(subcommand, target, options);
   const command = createRun(options);
   const { config, kubectl } = await openStackCluster(command.stack, { mustOwn: true });
   const run: JobRun = {

@@ -81,6 +81,7 @@ export const optionTable = {
   },
   verbose: { type: "boolean", short: "v", help: "list each object and step, instead of services, jobs and images" },
   markdown: { type: "boolean", help: "print Markdown, for a pull request" },
+  message: { type: "string", value: "TEXT", help: "what the page says below its heading" },
   show: { type: "boolean", help: "only show the steps" },
   bundle: {
     type: "string",

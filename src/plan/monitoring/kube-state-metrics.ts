@@ -1,3 +1,5 @@
+import { overrideAnnotation } from "../services/index.ts";
+
 /** Resources with metrics that rules and dashboards query, and their API groups. */
 const groups = {
   cronjobs: "batch",
@@ -33,10 +35,11 @@ export const releaseAnnotation = "quorum.dev/release";
 /** Its time, in seconds since 1970. */
 export const releasedAtAnnotation = "quorum.dev/released-at";
 
+const overridden = ["deployments", "statefulsets", "cronjobs"].map((resource) => `${resource}=[${overrideAnnotation}]`);
 const ofRelease = `${releaseAnnotation},${releasedAtAnnotation}`;
 /** Metrics for the home page and for notifications: these annotations, and the addresses of load balancers. */
 export const serviceFlags = [
-  `--metric-annotations-allowlist=services=[${openedBy},${ofRelease}],namespaces=[${ofRelease}]`,
+  `--metric-annotations-allowlist=services=[${openedBy},${ofRelease},${overrideAnnotation}],namespaces=[${ofRelease}],${overridden.join()}`,
   "--metric-denylist=^kube_service_(created|info|labels|spec_.+)$",
 ];
 

@@ -6,6 +6,7 @@ const viewer = ["status", "history", "output", "job list", "supply-chain scan"];
 const developer = [
   ...viewer,
   ...["logs", "open", "exec", "run", "restart", "job run", "alert test"],
+  ...["scale", "maintenance", "job suspend", "job resume", "job cancel"],
   ...["backup run", "backup check", "backup drill", "backup fetch"],
 ];
 const operator = [...developer, "secret list", "secret rotate", "secret unset", "secret set --stage"];

@@ -15,7 +15,7 @@ test.each([
   ["npx quorum up --ta", "--target"],
   ["quorum up -s pr", "prod"],
   ["quorum up --engine ", "direct cli"],
-  ["quorum job ", "list run"],
+  ["quorum job ", "list run cancel suspend resume"],
   ["quorum backup d", "drill"],
   ["quorum backup -s prod run ", "all etcd"],
   ["quorum backup --stack = prod ke", "keygen"],

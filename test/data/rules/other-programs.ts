@@ -30,6 +30,7 @@ export const otherPrograms = {
     selectors: /^(cnpg|barman_cloud|quorum:postgres_cluster)_/,
     checkedBy: "test/soak/servers/cloudnative-pg.test.ts",
   },
+  containment: { selectors: /annotation_quorum_dev_override/, checkedBy: "test/soak/support/data/incident.ts" },
   loki: { selectors: /^loki_|^up\{job="loki"/, reason: "its image cannot be built here" },
   "ingress-nginx": {
     selectors: /^nginx_ingress_/,

@@ -1,4 +1,4 @@
-import { specOf, templateOf } from "../../../src/engine/kubernetes/live-fields.ts";
+import { specOf } from "../../../src/engine/kubernetes/live-fields.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { compareText, isMapping, mapOf, valueAt } from "../../../src/plan/util/index.ts";
 import {
@@ -16,10 +16,9 @@ import {
 } from "../fake-api/requests.ts";
 import { kindsOf } from "../stored-cluster.ts";
 import { bound } from "./controllers.ts";
+import { applied, updatedBy } from "./field-managers.ts";
 import { terminate } from "./kubelet.ts";
 import type { Store } from "./store.ts";
-
-export const restartAnnotation = "kubectl.kubernetes.io/restartedAt";
 
 /** Answers a request that reads or writes objects. */
 export function callApi(store: Store, request: ApiRequest): ApiAnswer {
@@ -42,28 +41,22 @@ export function callApi(store: Store, request: ApiRequest): ApiAnswer {
     else store.remove(live);
     return ok(live);
   }
-  const object = admit(verb === "patch" ? (merged(live, body) as KubeObject) : body, live, verb);
+  const object = admit(verb === "patch" ? (merged(live, body) as KubeObject) : body, live, request);
   const refusal = live && refusalOf(object, live, verb);
   if (refusal !== undefined || dryRun) return refusal ?? ok(object);
   return ok(live === undefined ? store.create(object) : store.put(object));
 }
 
-const restartPatch = (time: unknown) => ({
-  spec: { template: { metadata: { annotations: { [restartAnnotation]: time } } } },
-});
-
-/** An apply removes the fields that it omits, except for the one that `kubectl rollout restart` owns. */
-function admit(given: KubeObject, live: KubeObject | undefined, verb: string): KubeObject {
-  const restartedAt = live && valueAt(templateOf(live), ["metadata", "annotations", restartAnnotation]);
-  const kept = verb === "apply" && restartedAt !== undefined ? merged(restartPatch(restartedAt), given) : given;
-  const object = sorted(given.kind === "PersistentVolumeClaim" ? bound(given) : kept) as KubeObject;
+function admit(given: KubeObject, live: KubeObject | undefined, { verb, query }: ApiRequest): KubeObject {
+  const manager = verb === "patch" ? (query.get("fieldManager") ?? "") : "quorum";
+  const kept = verb === "apply" ? applied(given, live) : updatedBy(manager, given, live);
+  const object = sorted(given.kind === "PersistentVolumeClaim" ? bound(kept) : kept) as KubeObject;
   const { uid, creationTimestamp, generation = 0, resourceVersion = 0 } = mapOf(live?.metadata);
   const isSame = live !== undefined && JSON.stringify(live["spec"]) === JSON.stringify(object["spec"]);
   const metadata = {
     ...object.metadata,
     ...{ uid, creationTimestamp, generation: Number(generation) + (isSame ? 0 : 1) },
     resourceVersion: String(Number(resourceVersion) + 1),
-    managedFields: [{ manager: "quorum", operation: "Apply" }],
   };
   const status = given.kind === "Ingress" ? { loadBalancer: { ingress: [{ ip: "127.0.0.1" }] } } : object["status"];
   return { ...object, metadata, status: live?.["status"] ?? status };

@@ -1,15 +1,15 @@
 import { hash } from "node:crypto";
 import { annotationsOf, specOf, statusOf, templateOf } from "../../../src/engine/kubernetes/live-fields.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
-import { type Crashes, isReady, isTerminating, processOf, type PullSeconds, runPod, terminate } from "./kubelet.ts";
+import { isReady, isTerminating, type PodBehavior, processOf, runPod, terminate } from "./kubelet.ts";
 import { type Store, timestamp } from "./store.ts";
 
 const revisionAnnotation = "deployment.kubernetes.io/revision";
 const revisionLabel = "controller-revision-hash";
 
 /** Lets the kubelet and each controller act once. */
-export function reconcile(store: Store, crashes: Crashes, pullSeconds: PullSeconds): void {
-  for (const pod of store.list("Pod")) runPod(store, pod, crashes, pullSeconds);
+export function reconcile(store: Store, behavior: PodBehavior): void {
+  for (const pod of store.list("Pod")) runPod(store, pod, behavior);
   const controllers = { Deployment: rollDeployment, StatefulSet: rollStatefulSet, Job: runJob };
   for (const [kind, control] of Object.entries(controllers))
     for (const object of store.list(kind))
@@ -17,7 +17,7 @@ export function reconcile(store: Store, crashes: Crashes, pullSeconds: PullSecon
         ...object,
         status: { observedGeneration: object.metadata["generation"], ...control(store, object) },
       });
-  for (const pod of store.list("Pod")) if (pod["status"] === undefined) runPod(store, pod, crashes, pullSeconds);
+  for (const pod of store.list("Pod")) if (pod["status"] === undefined) runPod(store, pod, behavior);
 }
 
 const hashOf = (workload: KubeObject): string => hash("sha1", JSON.stringify(templateOf(workload))).slice(0, 10);

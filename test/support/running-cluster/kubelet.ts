@@ -18,6 +18,12 @@ export type Crashes = (process: Process, pod: KubeObject) => boolean;
 /** The seconds that the pull of an image takes, unless its registry lacks it. */
 export type PullSeconds = (image: string) => number | "not found";
 
+export interface PodBehavior {
+  readonly crashes: Crashes;
+  readonly hangs: Crashes;
+  readonly pullSeconds: PullSeconds;
+}
+
 const startMilliseconds = 1000;
 const stopMilliseconds = 5000;
 
@@ -34,7 +40,7 @@ export function terminate(store: Store, pod: KubeObject): void {
 }
 
 /** Starts, restarts or removes a pod, and updates its status. */
-export function runPod(store: Store, pod: KubeObject, crashes: Crashes, pullSeconds: PullSeconds): void {
+export function runPod(store: Store, pod: KubeObject, { crashes, hangs, pullSeconds }: PodBehavior): void {
   if (Date.parse(pod.metadata.deletionTimestamp ?? "") <= Date.now()) return store.remove(pod);
   if (isTerminating(pod) || hasEnded(pod)) return;
   const { containers, restartPolicy = "Always" } = podSpecOf(pod);
@@ -69,7 +75,7 @@ export function runPod(store: Store, pod: KubeObject, crashes: Crashes, pullSeco
     startedAt,
     finishedAt: startedAt,
   };
-  if (isStarting && process.restarts === 0) report("Running", { running: { startedAt } });
+  if ((isStarting && process.restarts === 0) || hangs(process, pod)) report("Running", { running: { startedAt } });
   else if (restartPolicy !== "Always") report(fails ? "Failed" : "Succeeded", { terminated });
   else if (fails) report("Running", { waiting: { reason: "CrashLoopBackOff" } }, { lastState: { terminated } });
   else report("Running", { running: { startedAt } }, { ready: true });

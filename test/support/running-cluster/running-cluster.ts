@@ -26,6 +26,8 @@ export class RunningCluster {
   store: Store = new Store();
   /** @default a pod crashes if it has the variable CRASH */
   crashes: Crashes = ({ env }) => "CRASH" in env;
+  /** Whether the process of a Job never ends. @default none does */
+  hangs: Crashes = () => false;
   /** @default every image is there */
   pullSeconds: PullSeconds = () => 0;
   /** Called after each request that changes the cluster. */
@@ -67,7 +69,7 @@ export class RunningCluster {
   }
 
   #reconcile(): void {
-    reconcile(this.store, this.crashes, this.pullSeconds);
+    reconcile(this.store, this);
     this.#reconciledAt = Date.now();
   }
 

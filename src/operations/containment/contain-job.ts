@@ -1,0 +1,56 @@
+import { specOf } from "../../engine/kubernetes/live-fields.ts";
+import { overrideOf } from "../../engine/kubernetes/overrides.ts";
+import { deleteJob } from "../../engine/planner/failed-jobs.ts";
+import type { KubeObject } from "../../engine/runtime/objects.ts";
+import { isActive, titleOf } from "../jobs/live-runs.ts";
+import { readMembers, selectMembers } from "../pods/live-app.ts";
+import { type ContainmentRun, removeOverride, sayHowLong, setOverride } from "./write-override.ts";
+
+/** Starts no further run of a job's schedule, until `resumeJob`. */
+export async function suspendJob(run: ContainmentRun, name: string): Promise<void> {
+  const { kubectl, stack, log } = run;
+  const objects = await readJob(run, name);
+  await setOverride(kubectl, cronJobIn(run, name, objects), { suspend: true });
+  log(`${name} is suspended`);
+  if (objects.some(isRunning))
+    log(`its current run goes on; to end it: npx quorum job cancel ${name} --stack ${stack}`);
+  await sayHowLong(run, `job resume ${name}`, `quorum:jobs.${name}.suspend`);
+}
+
+export async function resumeJob(run: ContainmentRun, name: string): Promise<void> {
+  const { kubectl, stack, log } = run;
+  const cronJob = cronJobIn(run, name, await readJob(run, name));
+  const now = overrideOf(cronJob) === undefined ? cronJob : await removeOverride(kubectl, cronJob);
+  if (specOf(now).suspend === true)
+    throw new Error(
+      `${name} stays suspended by its release or by kubectl; remove any quorum:jobs.${name}.suspend, and run npx quorum up --stack ${stack}`,
+    );
+  log(`${name} runs on its schedule; to make up for a missed run: npx quorum job run ${name} --stack ${stack}`);
+}
+
+/** Ends the current runs of a job. A deployment that waits for one fails. */
+export async function cancelJob(run: ContainmentRun, name: string, timeoutSeconds: number): Promise<void> {
+  const running = (await readJob(run, name)).filter(isRunning);
+  if (running.length === 0) return run.log(`${name} is not running, so nothing has changed`);
+  for (const job of running) {
+    await deleteJob(run.kubectl, job, timeoutSeconds);
+    run.log(`Job ${titleOf(job)} is cancelled; what it has already changed stays`);
+  }
+}
+
+const isRunning = (object: KubeObject): boolean => object.kind === "Job" && isActive(object);
+
+async function readJob({ kubectl, outline, stack }: ContainmentRun, name: string): Promise<KubeObject[]> {
+  const jobs = selectMembers(outline.members, [name]).filter(({ kind }) => kind === "job");
+  if (jobs.length === 0)
+    throw new Error(`${name} is not a job; to stop a service: npx quorum scale ${name} 0 --stack ${stack}`);
+  return (await readMembers(kubectl, jobs, ["cronjobs", "jobs"])).flatMap(({ workloads }) => workloads);
+}
+
+function cronJobIn({ stack }: ContainmentRun, name: string, objects: readonly KubeObject[]): KubeObject {
+  const cronJob = objects.find(({ kind }) => kind === "CronJob");
+  if (cronJob !== undefined) return cronJob;
+  throw new Error(
+    `${name} has no schedule in the cluster; to end its run: npx quorum job cancel ${name} --stack ${stack}`,
+  );
+}
