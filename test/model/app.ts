@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { annotationsOf, podSpecOf, specOf } from "../../src/engine/kubernetes/live-fields.ts";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { listOf, mapOf, present, valueAt } from "../../src/plan/util/index.ts";
-import { find, variablesOf } from "./objects.ts";
+import { find, releasedSpecOf, variablesOf } from "./objects.ts";
 import type { World } from "./world.ts";
 
 /** The app in short: values by keys such as `web.port`. A service exists if it has a version, `v`. */
@@ -108,7 +108,7 @@ function serviceIn(objects: readonly KubeObject[], name: string, { images }: Pic
     mount,
     size: mount && size && unless(1, parseInt(size)),
     host: at(find(objects, "Ingress", name), "spec.rules.0.host"),
-    replicas: unless(1, specOf(workload).replicas),
+    replicas: unless(1, releasedSpecOf(workload).replicas),
     rollback: annotationsOf(workload)["quorum.dev/rollback"] === "release" ? undefined : "false",
     probes: container?.readinessProbe?.httpGet ? undefined : "none",
   };

@@ -4,6 +4,10 @@ export const cases: Readonly<Record<string, string>> = {
   "a failed change of the port": "up web.v=2 web.port=3000 web.fault=crash",
   "a rollback of a moved volume": "up web.mount=/storage; up web.mount=/uploads; rollback",
   "a new secret after a failed release": "up web.v=2 web.fault=500; secret second",
+  "a hotfix and a new key beside a worker that is down":
+    "up worker.mount=/storage; break worker; up web.v=2 worker.v=2; secret second; up web.v=3 worker.v=3; advice; repeat",
+  "a stopped worker and a suspended schedule":
+    "scale worker 0; job suspend nightly; secret second; up worker.v=2 worker.replicas=2 nightly.hour=4; scale worker reset; rollback 2",
   "maintenance mode": "up web.fault=503",
   "a bad release that is interrupted and repeated": "up web.fault=500 !rollout; repeat; recover",
   "a release that is rolled back, repeated and fixed":
@@ -20,10 +24,21 @@ export const regressions: Readonly<Record<string, string>> = {
   "a mistyped secret in an interrupted release":
     "secret mistyped !record; up db.v=1 web.mount=/storage !rollout; recover",
   "a secret that the automatic rollback cannot restore": "secret mistyped !rollout; up db.v=1; recover",
+  "copies of policies after a rollback that fails":
+    "up web.calls=db db.v=1; up db.port=3001 web.fault=crash; break db; recover",
+  "a database that two failed releases have kept":
+    "up db.fault=crash; up db.v= migrate.fault=crash; up web.fault=crash",
+  "a mistyped secret after a failed release": "up web.fault=500; secret mistyped !change; recover",
+  "a new secret after an interrupted release that crashes": "up web.fault=crash !rollout; secret second; advice",
 };
 
 /** Incidents that only the fake world can cause. */
 export const withFakeFaults: Readonly<Record<string, string>> = {
+  "a migration before pods that crash, and the restore of its dump":
+    "up migrate.v=1 web.calls=db db.v=1; up migrate.v=2 worker.fault=crash; restore; up worker.fault=; up",
+  "a database that loses its claim": "up migrate.v=1 web.calls=db db.v=1; up web.v=2; lose; rollback; up",
+  "a new key after edits by hand": "kubectl worker replicas; kubectl web DEBUG; secret second; up",
+  "a stop while a deployment is on its way": "scale worker 0; up worker.v=2 <80",
   "a hotfix while a new secret is on its way": "up web.v=2; secret second <80",
   "a rollback while a deployment is on its way": "up web.v=2; rollback; up web.v=3 <80",
   "a hotfix while a rollback is on its way": "up web.v=2; up web.v=3; rollback <80",

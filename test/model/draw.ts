@@ -32,6 +32,7 @@ const change = weighted(
   [2, anyOf("worker.v=", "api.v=", "db.v=")],
   [1, anyOf("nightly.hour=4", "nightly.hour=")],
   [2, anyOf("migrate.v=1", "migrate.v=2", "migrate.v=")],
+  [3, anyOf("migrate.v=1 web.calls=db db.v=1", "migrate.v=2 web.calls=db db.v=1")],
 );
 
 const fault = weighted(
@@ -63,6 +64,17 @@ export const step: Text = weighted(
   [3, joined(secret, interruption)],
   [3, joined("break ", anyOf("worker", "worker", "db", "web"))],
   [1, joined("restart ", service, interruption)],
+  [
+    2,
+    anyOf(
+      "scale worker 0",
+      "scale worker 0",
+      "scale worker 2",
+      "scale worker reset",
+      "job suspend nightly",
+      "job resume nightly",
+    ),
+  ],
   [2, anyOf("repeat", "repeat", "up")],
   [3, "advice"],
   [2, joined("older ", fc.oneof(anyOf("up"), rollback, secret))],
@@ -70,9 +82,11 @@ export const step: Text = weighted(
 
 const command = weighted([3, joined("up ", changes, fault)], [1, "up"], [2, rollback], [3, secret]);
 
-/** The same with what only the fake world can do: a connection that drops and returns, and two runs at once. */
+/** The same with what only the fake world can do: older data, edits by hand, a connection that drops and returns, and two runs at once. */
 export const fakeStep: Text = weighted(
   [8, step],
+  [1, anyOf("restore", "lose")],
+  [1, anyOf("kubectl worker replicas", "kubectl web DEBUG")],
   [1, joined(command, " ~", anyOf(...Object.keys(moments)))],
   [2, joined(command, "; ", command, " <", fc.integer({ min: 1, max: 80 }).map(String))],
 );

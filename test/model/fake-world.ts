@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { vi } from "vitest";
 import { specOf } from "../../src/engine/kubernetes/live-fields.ts";
+import { outdatedRunsAnnotation, restoredAnnotation } from "../../src/engine/kubernetes/migrations.ts";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { listOf, mapOf, valueAt } from "../../src/plan/util/index.ts";
 import { installedRoot } from "../support/commands/modules.ts";
@@ -11,6 +12,7 @@ import { runCommand } from "../support/commands/run-command.ts";
 import { type ApiAnswer, type ApiRequest, isWrite } from "../support/fake-api/requests.ts";
 import { cloneVariables, projectText, stackText } from "../support/installed-copy.ts";
 import { callApi } from "../support/running-cluster/api-server.ts";
+import { updatedBy } from "../support/running-cluster/field-managers.ts";
 import { isReady, processOf } from "../support/running-cluster/kubelet.ts";
 import { RunningCluster } from "../support/running-cluster/running-cluster.ts";
 import { Store } from "../support/running-cluster/store.ts";
@@ -18,7 +20,7 @@ import { serveProgram } from "../support/served-programs.ts";
 import type { Response } from "../support/stored-cluster.ts";
 import { temporaryWorkspace } from "../support/temporary-files.ts";
 import { mistyped } from "./app.ts";
-import { dataOf, podsOf } from "./objects.ts";
+import { databaseClaim, dataOf, migrationsIn, podsOf } from "./objects.ts";
 import { observedKinds, type Result, type RunOptions, type World } from "./world.ts";
 
 type Files = Readonly<Record<string, string>>;
@@ -155,6 +157,28 @@ export class FakeWorld implements World {
   poison(service: string): Promise<void> {
     this.#poisoned = [...this.#poisoned, ...podsOf(this.#objects(), service).filter(isReady).map(dataOf)];
     return this.settle();
+  }
+
+  edit(service: string, field: string): void {
+    const { store } = this.cluster;
+    const live = store.get("Deployment", "apps", service) as KubeObject;
+    const edited = structuredClone(live);
+    const env = listOf(valueAt(edited, ["spec", "template", "spec", "containers", "0", "env"])) as unknown[];
+    if (field === "replicas") Reflect.set(specOf(edited), field, Number(specOf(live).replicas) + 1);
+    else env.push({ name: field, value: "1" });
+    Reflect.set(edited.metadata, "generation", Number(live.metadata["generation"]) + 1);
+    store.put(updatedBy("kubectl-edit", edited, live));
+  }
+
+  /** The commands that restore are too slow for this world, and leave the same marks in the journey "data". */
+  replaceData(how: "restore" | "lose"): void {
+    const { store } = this.cluster;
+    const claim = store.get("PersistentVolumeClaim", "apps", databaseClaim) as KubeObject;
+    const runs = migrationsIn(this.#objects()).map(({ metadata }) => metadata["uid"]);
+    const annotations = { [restoredAnnotation]: new Date().toISOString(), [outdatedRunsAnnotation]: runs.join() };
+    if (how === "lose") store.remove(claim);
+    else store.put(updatedBy("quorum-restore", { ...claim, metadata: { ...claim.metadata, annotations } }, claim));
+    for (const pod of podsOf(this.#objects(), "db")) store.remove(pod);
   }
 
   /** The history has no branches, and a commit's hash begins with its position. */

@@ -9,6 +9,8 @@ export interface Command {
   /** Whether it runs in a clone that lacks the latest commit. */
   readonly isOlder?: boolean | undefined;
   readonly isAdvised?: boolean;
+  /** How many advised commands have come right before it. @default 0 */
+  readonly earlierAdvice?: number;
 }
 
 export interface Release {
@@ -36,6 +38,10 @@ export interface Model {
   readonly secrets: readonly string[];
   /** The claims and pods with damaged data. */
   readonly poisoned: readonly unknown[];
+  /** The pods that `scale` has given each service, and 0 for the schedule that `job suspend` has stopped. */
+  readonly contained: Readonly<Record<string, number>>;
+  /** The versions of the migration that have run on the data that the database has now. */
+  readonly schema: readonly string[];
   readonly objects: Objects;
   readonly page?: Awaited<ReturnType<World["visit"]>>;
   readonly status?: Result;

@@ -1,5 +1,9 @@
 import { podSpecOf, specOf } from "../../src/engine/kubernetes/live-fields.ts";
+import { managersOf } from "../../src/engine/kubernetes/managed-fields.ts";
+import { declaredOf } from "../../src/engine/kubernetes/overrides.ts";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
+import { hasSucceeded } from "../../src/engine/kubernetes/readiness.ts";
+import { jobLabel } from "../../src/plan/jobs/index.ts";
 import { mapOf, valueAt } from "../../src/plan/util/index.ts";
 import { isReady, isTerminating } from "../support/running-cluster/kubelet.ts";
 import { releasedKinds } from "./world.ts";
@@ -11,6 +15,10 @@ export const find = (objects: Objects, kind: string, name: string): KubeObject |
 
 export const workloadsIn = (objects: Objects): KubeObject[] =>
   objects.filter(({ kind }) => kind === "Deployment" || kind === "StatefulSet");
+
+/** The workload of a service, or the CronJob of a job. */
+export const containedIn = (objects: Objects, name: string): KubeObject | undefined =>
+  ["Deployment", "StatefulSet", "CronJob"].flatMap((kind) => find(objects, kind, name) ?? [])[0];
 
 export const podsOf = (objects: Objects, service: string): KubeObject[] =>
   objects.filter((pod) => pod.kind === "Pod" && pod.metadata.labels?.["app"] === service && !isTerminating(pod));
@@ -35,6 +43,12 @@ const isRelease = ({ metadata }: KubeObject): boolean => metadata.name.startsWit
 export const latestReleaseIn = (objects: Objects): number =>
   Math.max(0, ...objects.filter(isRelease).map(({ metadata }) => Number(metadata.name.split(".").at(-1))));
 
+/** The succeeded Jobs of the migration. */
+export const migrationsIn = (objects: Objects): KubeObject[] =>
+  objects.filter((job) => job.metadata.labels?.[jobLabel] === "migrate" && hasSucceeded(job));
+
+export const databaseClaim = "data-db-0";
+
 /** The value of the secret that new pods of a service or job get. */
 export function secretOf(objects: Objects, name: string): string | undefined {
   const encoded = mapOf(find(objects, "Secret", `${name}-env`)?.["data"])["API_KEY"] as string | undefined;
@@ -58,17 +72,29 @@ export interface Difference {
   readonly actual: unknown;
 }
 
-/** Compares the objects that releases consist of. */
-export function differences(expected: Objects, actual: Objects): Difference[] {
+/** The paths that the steps `kubectl` have changed in an object. */
+export function editsOf(object: KubeObject | undefined): string[] {
+  const text = JSON.stringify((object ? managersOf(object) : []).filter(({ manager }) => manager === "kubectl-edit"));
+  return ["replicas", "DEBUG"].filter((field) => text.includes(field));
+}
+
+/** An object's `spec` as the stack has it, without what `scale` and `job suspend` have set. */
+export const releasedSpecOf = (object: KubeObject) => ({ ...specOf(object), ...declaredOf(object) });
+
+/** Compares the objects that releases consist of. @param isExact whether containment and edits by kubectl count too */
+export function differences(expected: Objects, actual: Objects, isExact = false): Difference[] {
   const all = [...expected, ...actual].filter((object) => releasedKinds.includes(object.kind) && !isRelease(object));
   const distinct = new Map(all.map((object) => [`${object.kind} ${object.metadata.name}`, object]));
   return [...distinct.values()].flatMap(({ kind, metadata: { name, labels } }) => {
     const owner = labels?.["app"] ?? name.replace(/^(service|job)-/, "");
     const [was, is] = [expected, actual].map((objects) => {
       const object = find(objects, kind, name);
-      return object && { spec: object["spec"], data: object["data"] };
+      return object && { spec: isExact ? object["spec"] : releasedSpecOf(object), data: object["data"] };
     });
-    return compare(was, is, "").map((difference) => ({ kind, owner, ...difference }));
+    const edits = isExact ? [] : [expected, actual].flatMap((objects) => editsOf(find(objects, kind, name)));
+    return compare(was, is, "").flatMap((difference) =>
+      edits.some((field) => difference.path.endsWith(`.${field}`)) ? [] : { kind, owner, ...difference },
+    );
   });
 }
 

@@ -1,13 +1,16 @@
 // What must be true after every step of every sequence. A rule yields a sentence for each violation.
 import { isDeepStrictEqual } from "node:util";
+import { specOf } from "../../src/engine/kubernetes/live-fields.ts";
 import { isReady } from "../support/running-cluster/kubelet.ts";
 import { mistyped, services, type Settings } from "./app.ts";
 import type { Model, Outcome, Release } from "./model.ts";
 import {
+  containedIn,
   dataOf,
   describeDifference,
   type Difference,
   differences,
+  editsOf,
   find,
   podsOf,
   secretOf,
@@ -36,6 +39,7 @@ const rules: Readonly<Record<string, (outcome: Outcome) => Problems>> = {
     if (
       run?.code === 0 &&
       outcome.wish !== undefined &&
+      (run.input === undefined || / is deployed$/m.test(run.text)) &&
       unreadyIn(after.objects).length === 0 &&
       !new RegExp(`release ${after.deployed}\\b.* serves`).test(after.status?.text ?? "")
     )
@@ -49,7 +53,7 @@ const rules: Readonly<Record<string, (outcome: Outcome) => Problems>> = {
     if (run === undefined || run.isInterrupted) return;
     if (run.code !== 0 && !isBad(outcome) && !needsDamaged(outcome) && !isRightlyRefused(outcome))
       yield "it has failed without a fault of its own";
-    if (run.code === 0 && wish !== undefined)
+    if (run.code === 0 && wish !== undefined && run.input === undefined)
       for (const name of unreadyIn(after.objects).filter((each) => unreadyIn(before.objects).includes(each)))
         if (!new RegExp(`warning: .*\\b${name}\\b`).test(run.text)) yield `no warning says that ${name} is down`;
   },
@@ -64,6 +68,14 @@ const rules: Readonly<Record<string, (outcome: Outcome) => Problems>> = {
         yield `${name} has a pod that is old or not ready`;
       return;
     }
+    if (verb === "secret") {
+      const { secrets, page, objects } = after;
+      if (page !== undefined && !page.text.includes(`key=${secrets.at(-1)} `)) yield `visitors get "${page.text}"`;
+      for (const user of ["web", "nightly"])
+        if (![undefined, secrets.at(-1)].includes(secretOf(objects, user))) yield `${user} has another value`;
+      if (unreadyIn(objects).includes("web")) yield "web is not ready";
+    }
+    if (verb !== "up" && verb !== "rollback") return;
     if (verb === "rollback" && wish?.objects === undefined) yield "it has restored a release that was never deployed";
     if (verb === "up" && isBehind(outcome)) yield "an older clone has undone a later release";
     yield* otherObjects(outcome, wish, exceptionsIn(run.text));
@@ -73,11 +85,17 @@ const rules: Readonly<Record<string, (outcome: Outcome) => Problems>> = {
     if (outcome.run?.code === 0 && isBad(outcome) === "surely") yield "the run exits with 0";
   },
 
-  *"the advised command works, and one command leads back to a release that serves"(outcome) {
+  *"the advised commands work, and at most three lead back to a release that serves"(outcome) {
     const { run, wish } = outcome;
+    const [, stopped] = /npx quorum scale (\w+) 0/.exec(run?.text ?? "") ?? [];
+    if (stopped && run?.line.startsWith("scale") === false && podsOf(outcome.after.objects, stopped).some(isReady))
+      yield `it advises to stop ${stopped}, which has a ready pod`;
     if (run?.isAdvised !== true || run.isInterrupted || run.code === 0) return;
     // Quorum cannot know whether the code of a clone that it has refused is good.
     if (run.line.includes("--allow-")) return;
+    if (run.earlierAdvice === 2) yield "three advised commands have failed";
+    // A new secret does not undo the release that is at fault, but says how to.
+    if (run.input !== undefined && isMixed(outcome.before) && /npx quorum (rollback|scale)/.test(run.text)) return;
     if (!needsDamaged(outcome)) yield `${run.line} exits with ${run.code}`;
     // No command repairs an app's data, but a rollback still restores all objects.
     else if (run.line.startsWith("rollback")) yield* otherObjects(outcome, wish, exceptionsIn(run.text));
@@ -90,9 +108,91 @@ const rules: Readonly<Record<string, (outcome: Outcome) => Problems>> = {
       yield* differences(before.objects, after.objects).map(describeDifference);
   },
 
-  *"no claim and no stored secret is lost"({ before, after }) {
+  *"a workload that was down before never reverts one that works"({ before, after, run, wish, settings }) {
+    const down = damagedIn(before).filter((name) => !podsOf(before.objects, name).some(isReady));
+    const isOnlyFault = down.length > 0 && unreadyIn(after.objects).every((name) => down.includes(name));
+    const hasFault =
+      Object.keys(wish?.settings ?? {}).some((key) => key.endsWith(".fault")) || after.secrets.includes(mistyped);
+    // A migration waits for its database.
+    const isNeeded = wish?.settings["migrate.v"] !== undefined && down.includes(wish.settings["web.calls"] ?? "");
+    if (run?.line !== "up" || run.isInterrupted || !isOnlyFault || hasFault || isNeeded || isMixed(before)) return;
+    if (/was rolled back/.test(run.text))
+      yield `${down.join()} has undone the release, and web has v=${settings["web.v"]}`;
+  },
+
+  *"a command changes only what its name says"({ before, after, run }) {
+    const [verb = "", name] = run?.line.split(" ") ?? [];
+    const allowed = {
+      secret: ({ path }: Difference) => /(secret-hash|restartedAt)$/.test(path),
+      restart: ({ owner, path }: Difference) => owner === name && /annotations(\..*restartedAt)?$/.test(path),
+      scale: ({ owner, path }: Difference) => owner === name && path === ".spec.replicas",
+      job: ({ path }: Difference) => path === ".spec.suspend",
+    }[verb];
+    if (allowed !== undefined)
+      yield* differences(before.objects, after.objects, true)
+        .filter((each) => !allowed(each))
+        .map(describeDifference);
+  },
+
+  *"containment lasts until it is undone, and is named"({ after: { contained, objects, status }, run }) {
+    for (const [name, pods] of Object.entries(contained)) {
+      const { replicas, suspend } = specOf(containedIn(objects, name));
+      if (name === "nightly" ? suspend !== true : replicas !== pods) yield `${name} runs with ${replicas} pods`;
+      const isNamed = (text = "") => new RegExp(`${name} is (stopped|scaled|suspended)`).test(text);
+      if (!isNamed(status?.text)) yield `status does not name ${name}`;
+      if (run?.line === "up" && run.code === 0 && !isNamed(run.text)) yield `up does not name ${name}`;
+    }
+  },
+
+  *"status lists the edits by kubectl, and up names those that it reverts"({ before, after, run }) {
+    const names = (text = "", name: string, field: string) =>
+      new RegExp(`${name} has .*${field}.* from kubectl`).test(text);
+    for (const workload of workloadsIn(before.objects)) {
+      const { name } = workload.metadata;
+      const now = find(after.objects, workload.kind, name);
+      const changed = differences([workload], now ? [now] : [], true).map(({ path }) => path.split(".").at(-1));
+      for (const field of editsOf(now))
+        if (run === undefined && changed.includes(field) && !isMixed(before) && !names(after.status?.text, name, field))
+          yield `status does not list ${field} of ${name}`;
+      for (const field of editsOf(workload))
+        if (run?.line === "up" && run.code === 0 && changed.includes(field) && !names(run.text, name, field))
+          yield `up does not name ${field} of ${name}`;
+    }
+  },
+
+  *"after an up, the migration has run on the data that the database has"({ before, after, run, wish, settings }) {
+    const version = wish?.settings["migrate.v"];
+    const isOfDatabase = settings["web.calls"] === "db";
+    if (
+      run?.line === "up" &&
+      / is deployed/.test(run.text) &&
+      isOfDatabase &&
+      version &&
+      !after.schema.includes(version)
+    )
+      yield `the schema has ${after.schema.join() || "no migration"}, not ${version}`;
+    const hasRun = after.schema.length > before.schema.length;
+    if (hasRun && run?.line.startsWith("up") === false) yield `${run.line} has run a migration`;
+    if (
+      hasRun &&
+      run?.isInterrupted === false &&
+      /failed; release/.test(run.text) &&
+      !run.text.includes("stays applied")
+    )
+      yield "a failed release does not say that its migration stays applied";
+    const wasMigrated =
+      isOfDatabase &&
+      before.schema.length > 0 &&
+      !isMixed(before) &&
+      before.releases.get(before.served)?.settings["migrate.v"];
+    if (wasMigrated && after.schema.length === 0 && !/migrate +- .*(pending|suspended)/.test(after.status?.text ?? ""))
+      yield "status does not say that the migration is pending";
+  },
+
+  *"no claim and no stored secret is lost"({ before, after, run }) {
     for (const { kind, metadata } of before.objects)
       if (
+        run !== undefined &&
         kind === "PersistentVolumeClaim" &&
         find(after.objects, kind, metadata.name)?.metadata["uid"] !== metadata["uid"]
       )
@@ -180,9 +280,13 @@ function* otherPods({ objects }: Model, release: Release | undefined, names: str
   }
 }
 
-/** The services that have a pod with damaged data. */
-const damagedIn = ({ objects, poisoned }: Model): string[] =>
-  unreadyIn(objects).filter((name) => podsOf(objects, name).some((pod) => poisoned.includes(dataOf(pod))));
+/** The services that have a pod with damaged data, or that crash by a release which got through while they were down or stopped. */
+const damagedIn = ({ objects, poisoned, releases, served }: Model): string[] =>
+  unreadyIn(objects).filter(
+    (name) =>
+      podsOf(objects, name).some((pod) => poisoned.includes(dataOf(pod))) ||
+      releases.get(served)?.settings[`${name}.fault`] === "crash",
+  );
 
 /** Whether a run starts pods that crash, or that answer with errors. Errors must fail it only if the site had none. */
 function isBad({ before, after, run, wish, settings: now }: Outcome): "surely" | "perhaps" | false {
@@ -190,8 +294,15 @@ function isBad({ before, after, run, wish, settings: now }: Outcome): "surely" |
   const secret = verb === "up" || verb === "secret" ? after.secrets.at(-1) : secretOf(before.objects, "web");
   if (verb === "restart")
     return (now[`${name}.fault`] === "crash" || (name === "web" && secret === mistyped)) && "surely";
+  if (verb === "scale") return now[`${name}.fault`] === "crash" && run?.line.endsWith(" 0") !== true && "perhaps";
+  if (verb === "job") return false;
+  if (verb === "secret") return secret === mistyped ? "surely" : now["web.fault"] !== undefined && "perhaps";
   const { "migrate.fault": migration, ...settings } = wish?.settings ?? {};
-  if (Object.values(settings).includes("crash") || (verb === "up" && migration)) return "surely";
+  const crashing = services.filter((each) => settings[`${each}.fault`] === "crash" && after.contained[each] !== 0);
+  // One that is down already, and that the run does not change, only gets a warning.
+  const isNew = (each: string) => before.releases.get(before.served)?.settings[`${each}.fault`] !== "crash";
+  if (crashing.some(isNew) || (verb === "up" && migration)) return "surely";
+  if (crashing.length > 0) return "perhaps";
   if (secret === mistyped) return verb === "rollback" ? "perhaps" : "surely";
   // A 503 beside a health check that passes is deliberate.
   if (settings["web.fault"] === undefined || (settings["web.fault"] === "503" && !settings["web.probes"])) return false;
@@ -216,12 +327,14 @@ export function changedIn({ releases, served, objects }: Model, wish: Release): 
 function needsDamaged({ before, after, run, wish }: Outcome): boolean {
   const withClaims = services.filter((name) => before.poisoned.some((data) => String(data).split("-").includes(name)));
   const damaged = [...damagedIn(before), ...damagedIn(after), ...withClaims];
-  if (wish === undefined) return damaged.some((name) => run?.line === `restart ${name}`);
-  const isRepeated =
-    before.isStillDown && run?.line !== "up" && differences(before.objects, after.objects).length === 0;
+  if (wish === undefined)
+    return damaged.some((name) => run?.line === `restart ${name}` || run?.line.startsWith(`scale ${name}`));
+  if (run?.input !== undefined) return damaged.includes("web");
+  const isRepeated = before.isStillDown && differences(before.objects, after.objects).length === 0;
   const needed = [
     ...(isRepeated === true ? services : changedIn(before, wish)),
     ...before.unfinished,
+    ...services.filter((name) => editsOf(find(before.objects, "Deployment", name)).length > 0),
     after.secrets.length > 1 && "web",
     wish.settings["migrate.v"] && wish.settings["web.calls"],
   ];
@@ -236,7 +349,7 @@ export const isMixed = ({ releases, served, objects }: Model): boolean =>
   differences(releases.get(served)?.objects ?? [], objects).some((each) => !isException(each, [], []));
 
 /**
- * Whether a run has changed nothing, as it has no release to restore, a new secret would undo a part of a release, its clone is behind, or
+ * Whether a run has changed nothing, as it has no release to restore, its clone is behind, or
  * it would give up a claim, or give one an impossible size, or another run has changed what it means.
  */
 function isRightlyRefused(outcome: Outcome): boolean {
@@ -249,13 +362,13 @@ function isRightlyRefused(outcome: Outcome): boolean {
   if (
     run?.isOvertaken === true &&
     !run.text.includes("planned again") &&
-    /no deployed release before|has the same images|has no release|was not deployed|no pod was replaced/.test(run.text)
+    /no deployed release before|has the same images|has no release|was not deployed/.test(run.text)
   )
     return true;
   if (run?.line === "rollback")
     return !before.releases.has(before.deployed + 1) && /no deployed release before|has the same images/.test(run.text);
   if (run?.line.startsWith("rollback") === true) return wish?.objects === undefined;
-  if (run?.input !== undefined) return isMixed(before);
+  if (run?.line.startsWith("scale") === true) return settings[`${run.line.split(" ")[1]}.mount`] !== undefined;
   const givesUpData = Object.keys(settings).some((key) => /mount|size/.test(key) && wish?.settings[key] === undefined);
   return (
     run?.line.startsWith("up") === true &&

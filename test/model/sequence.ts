@@ -4,26 +4,35 @@
 //   rollback, rollback 2, restart web  run these commands
 //   secret second                      sets the secret; the app crashes with the value `mistyped`
 //   break worker                       damages the data of a service
+//   scale worker 0, job suspend nightly run these commands, as do `scale worker reset` and `job resume nightly`
+//   kubectl worker replicas            adds a pod by hand; `kubectl web DEBUG` adds a variable
+//   restore, lose                      give the database older data, or an empty claim
 //   repeat, advice                     run the last command again, or the one that it has advised
-//   recover                            runs the one command that must lead back to a release that serves, unless one does
+//   recover                            runs a command that leads back to a release that serves, unless one does, and then what it advises
 //   older up                           runs a step in a clone that lacks the latest commit
 //   up web.v=2 !rollout                interrupts a step at one of the `moments`
 //   up web.v=2 ~rollout                drops its connection there, for 90 s
 //   secret second <12                  has begun before the previous step, which ran between its 12th and 13th request
 import { isDeepStrictEqual } from "node:util";
 import { templateOf } from "../../src/engine/kubernetes/live-fields.ts";
+import { hasSucceeded } from "../../src/engine/kubernetes/readiness.ts";
 import { isReady } from "../support/running-cluster/kubelet.ts";
 import { commitApp, edit, firstSettings, mistyped, settingsIn } from "./app.ts";
 import type { Command, Model, Outcome, Release } from "./model.ts";
 import {
+  containedIn,
+  databaseClaim,
   dataOf,
   differences,
+  editsOf,
   find,
   latestReleaseIn,
+  migrationsIn,
   type Objects,
   podsOf,
   secretOf,
   unreadyIn,
+  variablesOf,
   workloadsIn,
 } from "./objects.ts";
 import { brokenRules, changedIn, isMixed } from "./rules.ts";
@@ -50,6 +59,8 @@ export async function deployFirst(world: World): Promise<Model> {
     served: 0,
     unfinished: [],
     poisoned: [],
+    contained: {},
+    schema: [],
     objects: [],
     transcript: [],
   };
@@ -72,6 +83,13 @@ export class BrokenRule extends Error {
 
 /** Takes a step, and checks the rules. @returns the same model if the step is not possible now @throws BrokenRule */
 export async function takeStep(world: World, before: Model, step: string): Promise<Model> {
+  let model = await takeOne(world, before, step);
+  for (let advised = 0; step === "recover" && model !== before && advised < 2; advised++)
+    model = await takeOne(world, model, "advice");
+  return model;
+}
+
+async function takeOne(world: World, before: Model, step: string): Promise<Model> {
   const acted = await act(world, before, step);
   if (acted === undefined) return before;
   const { run, ...changed } = acted;
@@ -98,6 +116,18 @@ async function act(
     if (pods.length === 0 || !pods.every(isReady)) return undefined;
     await world.poison(name);
     return { poisoned: [...model.poisoned, ...pods.map(dataOf)] };
+  }
+  if (verb === "kubectl") {
+    const [live, field = ""] = [find(model.objects, "Deployment", name), words[1]];
+    const isBusy = editsOf(live).includes(field) || name in model.contained || unreadyIn(model.objects).includes(name);
+    if (live === undefined || isBusy || secretOf(model.objects, "web") === mistyped) return undefined;
+    world.edit?.(name, field);
+    return {};
+  }
+  if (verb === "restore" || verb === "lose") {
+    if (podsOf(model.objects, "db").length !== 1 || unreadyIn(model.objects).includes("db")) return undefined;
+    world.replaceData?.(verb);
+    return { schema: [] };
   }
   const command = commandOf(model, verb, words);
   const isOlder = older !== undefined || command?.isOlder === true;
@@ -132,10 +162,14 @@ function commandOf(model: Model, verb: string, words: readonly string[]): Comman
       return words.every((name) => model.commits.at(-1)?.[`${name}.v`] && podsOf(objects, name)[0])
         ? { line }
         : undefined;
+    case "scale":
+      return workloadsIn(objects).some(({ metadata }) => metadata.name === words[0]) ? { line } : undefined;
+    case "job":
+      return find(objects, "CronJob", "nightly") && { line };
     case "secret":
       return { line: setSecret, input: words[0] };
     case "repeat":
-      return last && { ...last, isAdvised: false };
+      return last && { ...last, isAdvised: false, earlierAdvice: 0 };
     case "advice":
       return adviceOf(model);
     case "recover": {
@@ -155,12 +189,15 @@ function adviceOf({ last }: Model): Command | undefined {
   const end = last.text.slice(last.text.lastIndexOf("\nquorum: ") + 1);
   if (end.includes("the same command again")) return { ...last, isAdvised: false };
   const advice = [
-    ...end.matchAll(/npx quorum (up|rollback(?: \d+)?|secret set)(?: \S*API_KEY)? --stack [\w-]+((?: --[\w-]+)*)/g),
+    ...end.matchAll(
+      /npx quorum (up|rollback(?: \d+)?|secret set|scale \w+ \w+)(?: \S*API_KEY)? --stack [\w-]+((?: --[\w-]+)*)/g,
+    ),
   ];
-  const [, line, flags] = (end.includes("First ") ? advice[0] : advice.at(-1)) ?? [];
+  const [, line, flags] = advice.at(-1) ?? [];
   if (line === undefined) return undefined;
   const command = line === "secret set" ? { line: setSecret, input: "corrected" } : { line: `${line}${flags}` };
-  return { ...command, isOlder: last.isOlder, isAdvised: true };
+  const earlierAdvice = last.isAdvised === true ? (last.earlierAdvice ?? 0) + 1 : 0;
+  return { ...command, isOlder: last.isOlder, isAdvised: true, earlierAdvice };
 }
 
 const rollingIn = (before: Objects, now: Objects): number =>
@@ -190,21 +227,49 @@ function learn(outcome: Outcome): Outcome {
   if (run === undefined) return outcome;
   const [wish, number] = [wishOf(outcome, run), latestReleaseIn(after.objects)];
   const releases = new Map(before.releases);
-  const isDeployed = wish !== undefined && run.code === 0 && (number === before.deployed || !releases.has(number));
-  if (isDeployed) releases.set(number, { settings, commit: wish.commit, objects: after.objects });
+  const isWritten = run.code === 0 || /is deployed, except/.test(run.text);
+  const isDeployed = wish !== undefined && isWritten && (number === before.deployed || !releases.has(number));
+  if (isDeployed)
+    releases.set(number, {
+      settings: run.input ? wish.settings : settings,
+      commit: wish.commit,
+      objects: after.objects,
+    });
   else if (wish !== undefined && !releases.has(number)) releases.set(number, { ...wish, objects: undefined });
   const isStored = run.input !== undefined && (run.code === 0 || /: (stored|encrypted) in/.test(run.text));
   const values = isStored ? [...before.secrets, run.input] : before.secrets;
-  const secrets = run.code === 0 && /^(up|secret)/.test(run.line) ? values.slice(-1) : values;
+  const secrets =
+    (run.code === 0 || (isWritten && !unreadyIn(after.objects).includes("web"))) && /^(up|secret)/.test(run.line)
+      ? values.slice(-1)
+      : values;
   const changed = run.isInterrupted && wish ? changedIn(before, wish) : [];
-  const unfinished = isDeployed || / serves$/m.test(run.text) ? [] : [...before.unfinished, ...changed];
+  const unfinished =
+    isDeployed || (run.input === undefined && / serves$/m.test(run.text)) ? [] : [...before.unfinished, ...changed];
   const result = isDeployed
-    ? { deployed: number, served: number, isStillDown: false }
+    ? { deployed: number, served: number, isStillDown: run.code !== 0 }
     : {
         served: Number(/failed; release (\d+) serves/.exec(run.text)?.[1] ?? before.served),
         isStillDown: before.isStillDown === true || run.text.includes("nothing is undone"),
       };
-  return { ...outcome, wish, after: { ...after, releases, secrets, unfinished, ...result } };
+  const ran = migrationsIn(after.objects).filter(
+    ({ metadata }) => !before.objects.some((job) => hasSucceeded(job) && job.metadata["uid"] === metadata["uid"]),
+  );
+  const isNewDatabase = find(before.objects, "PersistentVolumeClaim", databaseClaim) === undefined;
+  const schema = [...(isNewDatabase ? [] : before.schema), ...ran.map((job) => variablesOf(job)["MIGRATION"] ?? "")];
+  const contained = containedAfter(outcome, run);
+  return { ...outcome, wish, after: { ...after, releases, secrets, unfinished, contained, schema, ...result } };
+}
+
+/** A service that is removed takes its containment with it. */
+function containedAfter({ before, after }: Outcome, { line, text }: NonNullable<Outcome["run"]>): Model["contained"] {
+  const [verb, first = "", second = ""] = line.split(" ");
+  const [name, wanted] = verb === "job" ? [second, first === "suspend" ? "0" : "reset"] : [first, second];
+  const isDone = (verb === "job" || verb === "scale") && !/nothing was changed|is not a service/.test(text);
+  const all = Object.entries({ ...before.contained, ...(isDone && { [name]: Number(wanted) }) });
+  const uidIn = ({ objects }: Model, each: string) => containedIn(objects, each)?.metadata["uid"];
+  return Object.fromEntries(
+    all.filter(([each, pods]) => !Number.isNaN(pods) && uidIn(after, each) === uidIn(before, each)),
+  );
 }
 
 function wishOf({ before, after }: Outcome, { line, text, isOlder }: NonNullable<Outcome["run"]>): Release | undefined {

@@ -42,6 +42,10 @@ export interface World {
   visit(): Promise<{ readonly status: number; readonly text: string } | undefined>;
   /** Runs `poisonScript` in each running pod of a service, and waits until none of them is ready. */
   poison(service: string): Promise<void>;
+  /** Only the fake world has these. `kubectl edit` sets the replicas of a Deployment, or its variable DEBUG. */
+  edit?(service: string, field: string): void;
+  /** Gives the database older data, as a restore does, or deletes its claim. */
+  replaceData?(how: "restore" | "lose"): void;
 }
 
 /** The kinds that a release consists of. */
