@@ -9,6 +9,8 @@ import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { list } from "../../plan/util/index.ts";
 import { runProcess } from "../../system/process.ts";
 import { rememberSecrets } from "../../system/secret-values.ts";
+import { planControlPlane } from "../../plan/control-plane/index.ts";
+import { hasApiServer } from "../hosts/closed-ports.ts";
 import { isEncrypting } from "../gitops/encrypt.ts";
 import { refuseDelivered } from "../gitops/refuse-delivered.ts";
 import { engineOf } from "../stack/open-engine.ts";
@@ -74,7 +76,13 @@ export async function setSecrets(given: Run<SetArguments>, name: string): Promis
     // The secrets of a new stack can be set in any order, so also before its SSH key.
     const { controlPlane } = given.stack.config({ secrets: "available" });
     const lacksKey = controlPlane.mode === "kubeadm" && controlPlane.ssh.privateKey?.startsWith("unset:") === true;
-    if (given.options.stage === true || lacksKey) return given.log(`warning: ${doubt}`);
+    if (given.options.stage === true) return given.log(`warning: ${doubt}`);
+    if (lacksKey) {
+      if (!(await hasApiServer(planControlPlane(controlPlane)))) return given.log(`warning: ${doubt}`);
+      throw new Error(
+        `the hosts run Kubernetes, and its pods keep the old value, as this checkout has no SSH key\nrun npx quorum secret set controlPlane.ssh.privateKey --stack ${given.stack.name}, and then this command again`,
+      );
+    }
     throw new Error(`${doubt}\nset the value again once a host answers; for a stack that is not deployed, add --stage`);
   }
   await refuseDelivered(given.stack, () => "it has its own source of secrets; see docs/delivery/gitops.md#secrets");

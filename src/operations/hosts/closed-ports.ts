@@ -61,6 +61,14 @@ export async function checkPorts(
   for (const message of messages) log(`warning: ${message}`);
 }
 
+/** Whether a host accepts connections on the port of the API, which shows without a login that it has a cluster. */
+export async function hasApiServer({ hosts }: Pick<ControlPlanePlan, "hosts">): Promise<boolean> {
+  const ports = hosts.flatMap(({ role, address, sshAddress = address }) =>
+    role === "control-plane" ? { host: sshAddress, port: apiPort } : [],
+  );
+  return (await Promise.all(ports.map(tryPort))).includes("open");
+}
+
 /** Where kubectl will connect to this host; nowhere if a load balancer is in front of it. */
 async function apiPortOf({ endpoint }: ControlPlanePlan, host: PlannedHost): Promise<Port[]> {
   const { role, address, sshAddress = address } = host;

@@ -1,4 +1,6 @@
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
+import { createServer } from "node:net";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { editSecretsFile, SecretsFile } from "../../../src/engine/stack-file/secrets-file.ts";
@@ -26,7 +28,7 @@ test("before a stack's hosts are a cluster, a value goes to the local file, or t
     kubernetesVersion: "1.37.2",
     clusterName: "shop",
     ssh: { privateKey: { secure: "unset" } },
-    hosts: { a: { address: "192.0.2.11" } },
+    hosts: { a: { address: "192.0.2.11", sshAddress: "127.0.64.43" } },
   };
   const web = { image: "busybox:1.37", secrets: { env: { KEY: { secure: "unset" } } } };
   const stack = {
@@ -44,6 +46,14 @@ test("before a stack's hosts are a cluster, a value goes to the local file, or t
   expect(text).toContain("written to .quorum/secrets.new.yaml, as this checkout has no cluster");
   expect(code).toBe(0);
   expect(readFileSync(join(root, ".quorum/secrets.new.yaml"), "utf8")).toBe('services.web.secrets.env.KEY: "first"\n');
+
+  const api = createServer((socket) => socket.end());
+  await once(api.listen(6443, "127.0.64.43"), "listening");
+  const deployed = await runInClone("secret set --env-file .env --stack new", {
+    "Pulumi.new.yaml": stack,
+    ".env": "KEY=second\n",
+  }).finally(() => api.close());
+  expect(deployed).toMatchObject({ code: 1, text: expect.stringContaining("secret set controlPlane.ssh.privateKey") });
 
   fakePulumi({ "stack ls": `echo '[{"name": "new"}]'` });
   const files = { "Pulumi.new.yaml": stack, ".env": "KEY=first\n" };
