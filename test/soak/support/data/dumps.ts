@@ -26,12 +26,15 @@ export function dumpSteps(step: Step, { shop, site }: OnServers): void {
   step("a dump that is cut, or that lacks consent, changes nothing", async () => {
     const parts = [fixture("heroku.sql"), "ALTER EVENT TRIGGER validate_extension DISABLE;"];
     shop.write({ "../heroku.sql": [...parts, fixture("unqualified-names.sql")].join("\n") });
+    await inCopy(`dropdb -U postgres --if-exists d9c2k
+      for role in u7fa3 heroku_admin "Report Reader" tenant; do dropuser -U postgres --if-exists "$role"; done`);
     await shop.typed(`npx quorum exec copy -- psql -U postgres -v ON_ERROR_STOP=1 <../heroku.sql
       npx quorum exec copy -- pg_dump -U postgres -Fc d9c2k >../latest.dump
       head --bytes -5000 ../latest.dump >../cut.dump`);
     await shop.exits(0, "npx quorum fill copy/data ../cut.dump");
     await shop.exits(1, "npx quorum fill db/data ../latest.dump --yes");
     await shop.exits(1, "npx quorum fill copy/data ../cut.dump --overwrite --yes");
+    await shop.kubectl("rollout status statefulset/copy -n apps");
     expect(await inCopy('psql -U postgres -tA d9c2k -c "SELECT count(*) FROM orders"; ls -A $PGDATA/../..')).toBe(
       "1000\n18",
     );
