@@ -242,7 +242,9 @@ function* otherObjects({ after, settings }: Outcome, release: Release | undefine
   const { objects, page, secrets } = after;
   const kept = keptIn(named, release.settings, settings);
   if (release.objects !== undefined) {
-    const found = differences(release.objects, objects);
+    const found = differences(release.objects, objects).filter(
+      ({ owner, path }) => !(path.endsWith(".DEBUG") && named.includes(`${owner} has env[DEBUG] from kubectl`)),
+    );
     yield* found.filter((each) => !isException(each, kept, [release.settings, settings])).map(describeDifference);
   } else
     for (const key of Object.keys({ ...release.settings, ...settings }))

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { valueAt, withoutKeys } from "../../plan/util/index.ts";
+import { list, valueAt, withoutKeys } from "../../plan/util/index.ts";
 import { type DesiredObject, identityOf, keyOfObject, type KubeObject } from "../runtime/objects.ts";
 import { awaitReverted, revertWorkloads, type RollbackSettings } from "./rollback.ts";
 import type { ReleaseHistory, RolloutRecord, Unproven } from "../session/release-history.ts";
@@ -10,6 +10,8 @@ import { Interrupted } from "../../system/errors.ts";
 import { maskSecrets } from "../../system/secret-values.ts";
 import { restoreApp, type RestoredApp } from "./restore-app.ts";
 import { followsRelease, referredFiles } from "../kubernetes/last-good.ts";
+import { editedPaths } from "../inventory/kubectl-fields.ts";
+import { diffObjects, shortPath } from "../runtime/object-diff.ts";
 import { deletedOf } from "../inventory/removals.ts";
 import { servingKinds, templateOf } from "../kubernetes/live-fields.ts";
 import { type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
@@ -107,13 +109,24 @@ async function settle(
   const broken = workloads.filter(isApp).filter(isBroken);
   const suspects = workloads.filter((object) => isApp(object) && history?.hasNewSecret(object) === true);
   const secrets = (await Promise.all(suspects.map((object) => newSecretLines(kubectl, plan, object)))).flat();
+  const edits = workloads.flatMap((object) => keptEditLines(plan, object));
   return {
     unproven: Object.fromEntries(Object.entries(unproven).filter(([key]) => open.includes(key))),
     returned: {
       held,
-      exceptions: [...exceptions, ...left, ...secrets, ...broken.map(({ metadata }) => notWorking(metadata.name))],
+      exceptions: [...exceptions, ...left, ...secrets, ...edits, ...broken.map(({ metadata }) => notWorking(metadata.name))],
     },
   };
+}
+
+/** The last working revision may have edits by kubectl. Its restore makes them quorum's fields, so `status` no longer finds them. */
+function keptEditLines({ changes }: Failure["plan"], workload: KubeObject): string[] {
+  const before = changes.find(({ desired }) => desired.key === keyOfObject(workload))?.live;
+  if (before === undefined) return [];
+  const others = [...diffObjects(before, workload).map(({ path }) => path), ...editedPaths(workload)];
+  const kept = editedPaths(before).filter((path) => !others.includes(path));
+  const fields = list(kept.map((path) => shortPath(workload, path)));
+  return kept.length === 0 ? [] : [`${workload.metadata.name} has ${fields} from kubectl`];
 }
 
 /** An interrupted run leaves no copy of the value that it replaces. The old pods then work, but only until they restart. */
