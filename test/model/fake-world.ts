@@ -107,11 +107,11 @@ export class FakeWorld implements World {
     return { code, text: stdout + stderr };
   }
 
-  /** Shows a command the cluster as it was before the previous one, for this many requests. */
+  /** Shows a command the cluster as it was before the previous one, for this many requests, and until it has listed the releases, which is its start. */
   #overtake(requests: number | undefined): { present: Store; before: (request: ApiRequest) => void } {
     const present = this.cluster.store;
     if (requests !== undefined) this.cluster.store = new Store(this.#beforeLastRun ?? present);
-    let left = requests ?? 0;
+    let [left, hasStarted] = [requests ?? 0, false];
     const before = (request: ApiRequest) => {
       if (this.cluster.store === present) return;
       // `secret set` stores its value without the Lease, which a run that has not touched the store does not notice.
@@ -119,8 +119,9 @@ export class FakeWorld implements World {
         store.get("Secret", "apps", "quorum-secrets-qa"),
       );
       const isOfStore = request.name === "quorum-secrets-qa" && isDeepStrictEqual(seen, now);
-      if (left-- <= 0 || (isWrite(request) && !isOfStore)) this.cluster.store = present;
+      if ((left-- <= 0 && hasStarted) || (isWrite(request) && !isOfStore)) this.cluster.store = present;
       else if (isWrite(request)) callApi(present, request);
+      hasStarted ||= request.verb === "list" && request.resource === "configmaps";
     };
     return { present, before };
   }
