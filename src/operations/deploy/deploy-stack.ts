@@ -1,7 +1,7 @@
 import type { PreviewOptions } from "../../engine/engine.ts";
 import { shareLogins } from "../../engine/hosts/shared-logins.ts";
 import { shareReads } from "../../system/kube-api/shared-reads.ts";
-import type { CheckedRun, Deployment, DeployRun, PreparedRun, WrittenRun } from "./deployment.ts";
+import type { LoadedRun, Deployment, DeployRun, PreparedRun, WrittenRun } from "./deployment.ts";
 import { forPreview } from "./deployments.ts";
 import { phasesOf } from "./phase-timer.ts";
 import { check } from "./phases/check.ts";
@@ -30,14 +30,15 @@ export async function deployStack(run: DeployRun, deployment: Deployment): Promi
   await using _logins = deployment.repairsHosts === true ? undefined : shareLogins();
   await using lock = await StackLock.open(run, deployment);
   const phase = phasesOf(run, deployment, lock);
-  let checked: CheckedRun | undefined;
+  let loaded: LoadedRun | undefined;
   let prepared: PreparedRun | undefined;
   // If another run has changed the records before this one has the Lease, all is decided once more, under the Lease.
   while (prepared === undefined) {
     using reading = shareReads();
-    const loaded = await phase("load", load, run, lock, checked);
-    const planned = await phase("plan", plan, loaded);
-    checked = await phase("check", check, planned);
+    loaded = await phase("load", load, run, lock, loaded);
+    const planned = await phase("plan", plan, loaded).catch(lock.ignoreIfOvertaken(loaded));
+    if (planned === undefined) continue;
+    const checked = await phase("check", check, planned);
     reading[Symbol.dispose]();
     prepared = await phase("prepare", prepare, checked, lock);
   }

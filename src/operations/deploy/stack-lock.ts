@@ -8,7 +8,7 @@ import { isLongMigration, longMigrationLines } from "../jobs/long-migrations.ts"
 import { workspace } from "../../engine/stack-file/load-stack.ts";
 import { attempt } from "../../plan/util/index.ts";
 import { asFailure } from "../../system/errors.ts";
-import { isFailedRequest, isForbidden } from "../../system/kube-api/api-error.ts";
+import { isFailedRequest, isForbidden, NoResponseError } from "../../system/kube-api/api-error.ts";
 import { fenceRequests } from "../../system/kube-api/fence.ts";
 import { unshared } from "../../system/kube-api/shared-reads.ts";
 import { awaitLock, takeLock } from "../../system/lock.ts";
@@ -21,6 +21,7 @@ import type { Run } from "../stack/run.ts";
 import { type Deployment, isNewApp } from "./deployment.ts";
 import { readRecords, type StackRecords } from "./stack-records.ts";
 
+const plannedAgain = "the stack may have changed since this run has read it, so it is planned again";
 const lookMilliseconds = 1000;
 const migrationLookMilliseconds = 10 * lookMilliseconds;
 
@@ -114,7 +115,7 @@ export class StackLock implements AsyncDisposable {
     try {
       const hasWaited = await this.#acquire(run, await placeOf(run, name), isRequired || name !== undefined);
       if (!hasWaited && (await readRecords(run)).version === (this.#decidedBy?.version ?? "")) return true;
-      run.log("the stack may have changed since this run has read it, so it is planned again");
+      run.log(plannedAgain);
       return false;
     } catch (error) {
       await this.#releaseLease();
@@ -127,6 +128,17 @@ export class StackLock implements AsyncDisposable {
       );
       return true;
     }
+  }
+
+  /** A plan may fail only because another run has written between two of its reads. @returns a handler that throws any other failure */
+  ignoreIfOvertaken(run: Run): (error: unknown) => Promise<undefined> {
+    return async (error) => {
+      const before = this.#decidedBy;
+      if (this.isHeld || before === undefined || asFailure(error) instanceof NoResponseError) throw error;
+      const now = await unshared(() => readRecords(run)).catch(ignoreFailure);
+      if (now === undefined || now.version === before.version) throw error;
+      run.log(plannedAgain);
+    };
   }
 
   /** @returns whether it has waited */
