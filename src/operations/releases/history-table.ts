@@ -12,7 +12,8 @@ export function changesOf(release: Release, releases: readonly Release[]): strin
   if (release.number === 1) return ["first release"];
   const changes = release.changes ?? (before && releaseChanges(before, release));
   if (changes === undefined) return [];
-  return changes.length > 0 ? [...changes] : ["secrets, files or drift"];
+  if (changes.length > 0) return [...changes];
+  return release.migrated?.jobs.map((job) => `migration ${job}`) ?? ["secrets, files or drift"];
 }
 
 const shownChanges = 5;
