@@ -39,6 +39,9 @@ export const withFakeFaults: Readonly<Record<string, string>> = {
   "a database that loses its claim": "up migrate.v=1 web.calls=db db.v=1; up web.v=2; lose; rollback; up",
   "a new key after edits by hand": "kubectl worker replicas; kubectl web DEBUG; secret second; up",
   "a release that fails after an edit by hand": "kubectl web DEBUG; up web.fault=500; secret second; recover",
+  "a stop of a service that was scaled by hand": "kubectl worker replicas; scale worker 0; scale worker reset",
+  "a plan whose dry run meets the Job of another run":
+    "up migrate.v=1 web.calls=db db.v=1; lose; kubectl web DEBUG; up web.rollback=false web.fault=crash ~change; lose; up migrate.v=1 <53",
   "a stop while a deployment is on its way": "scale worker 0; up worker.v=2 <80",
   "a hotfix while a new secret is on its way": "up web.v=2; secret second <80",
   "a rollback while a deployment is on its way": "up web.v=2; rollback; up web.v=3 <80",

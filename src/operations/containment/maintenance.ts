@@ -53,7 +53,7 @@ export async function startMaintenance(
   // The monitoring reads the Service, and must know before the first 503.
   for (const service of objects.filter(({ kind }) => kind === "Service")) await setOverride(kubectl, service, {});
   for (const ingress of objects.filter(({ kind }) => kind === "Ingress"))
-    await setOverride(kubectl, ingress, {}, { [snippetAnnotation]: snippet });
+    await setOverride(kubectl, ingress, {}, { more: { [snippetAnnotation]: snippet } });
   await awaitAnswers(run, routes, true);
   log(`the app keeps running; to reach it yourself: npx quorum open ${routes[0]?.name ?? ""} --stack ${stack}`);
   const keeper =

@@ -15,7 +15,7 @@ export interface NamedOverride {
   readonly undo: string;
 }
 
-/** The overrides of these live objects. Those of an autoscaler, a backup and a Service only accompany one of a workload or an Ingress. */
+/** The overrides of these live objects. Those of an autoscaler and a Service only accompany one of a workload or an Ingress. */
 export function namedOverrides(objects: readonly KubeObject[], stack: string): NamedOverride[] {
   return objects.flatMap((live) => {
     const override = overrideOf(live);

@@ -1,4 +1,5 @@
 import { refuseUnfinishedRestores } from "../../engine/inventory/data-guards.ts";
+import { editedPaths } from "../../engine/inventory/kubectl-fields.ts";
 import { specOf } from "../../engine/kubernetes/live-fields.ts";
 import { declaredOf, overrideOf, reapplyOverrides } from "../../engine/kubernetes/overrides.ts";
 import { getPermitted } from "../../engine/kubernetes/read-objects.ts";
@@ -17,6 +18,8 @@ export interface ScaleRun extends ContainmentRun {
 interface Scaled {
   readonly workload: KubeObject;
   readonly autoscaler: KubeObject | undefined;
+  /** Its number of pods, or that of its release if kubectl has changed it. */
+  readonly normal: number | undefined;
 }
 
 /**
@@ -34,12 +37,12 @@ export async function scaleService(
   const all = await readScaled(run, name);
   for (const each of all) refuseScale(run, name, each, replicas);
   if (replicas > 1) await validate();
-  for (const { workload, autoscaler } of all) {
+  for (const { workload, autoscaler, normal } of all) {
     const title = workload.metadata.name;
     // An autoscaler leaves a workload without pods alone.
     if (autoscaler !== undefined && replicas > 0)
       await setOverride(kubectl, autoscaler, { minReplicas: replicas, maxReplicas: replicas });
-    await setOverride(kubectl, workload, { replicas });
+    await setOverride(kubectl, workload, { replicas }, { values: { replicas: normal } });
     log(`${title}: ${count(specOf(workload).replicas ?? 0, "pod")} → ${replicas}`);
     if (autoscaler !== undefined)
       log(`the autoscaler of ${title} ${replicas === 0 ? "starts no pod" : "keeps that number"} meanwhile`);
@@ -75,17 +78,24 @@ async function readScaled({ kubectl, outline, stack }: ScaleRun, name: string): 
         : `${name} is an entry of manifests or charts, which set its replicas; change them there, and run npx quorum up`,
     );
   const [[{ workloads = [] } = {}], autoscalers = []] = await Promise.all([
-    readMembers(kubectl, [service], ["deployments", "statefulsets", "daemonsets"]),
+    readMembers(kubectl, [service], ["deployments", "statefulsets", "daemonsets"], { managedFields: true }),
     getPermitted(kubectl, autoscalerKind, { namespace: service.namespace }),
   ]);
   if (workloads.length === 0) throw new Error(`${name} is not deployed; run npx quorum up --stack ${stack}`);
   refuseUnfinishedRestores(workloads);
   const targetOf = (autoscaler: KubeObject) =>
     ["kind", "name"].map((field) => valueAt(autoscaler, ["spec", "scaleTargetRef", field])).join();
-  return workloads.map((workload) => ({
-    workload,
-    autoscaler: autoscalers.find((each) => targetOf(each) === [workload.kind, workload.metadata.name].join()),
-  }));
+  return workloads.map((workload) => {
+    const autoscaler = autoscalers.find((each) => targetOf(each) === [workload.kind, workload.metadata.name].join());
+    const [released, { replicas }] = [service.replicas?.[workload.metadata.name], specOf(workload)];
+    // An autoscaler never starts the first pod.
+    if (autoscaler !== undefined) return { workload, autoscaler, normal: Math.max(replicas ?? 1, 1) };
+    return {
+      workload,
+      autoscaler,
+      normal: editedPaths(workload, released).includes("spec.replicas") ? released : replicas,
+    };
+  });
 }
 
 /** A backup runs beside the service's pod, or connects to it. */

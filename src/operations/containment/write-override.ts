@@ -24,15 +24,22 @@ export interface ContainmentRun {
   readonly log: Log;
 }
 
+interface OverrideOptions {
+  /** Further annotations. @default none */
+  readonly more?: Readonly<Record<string, string>>;
+  /** The stack's values of the fields. @default those that the object has */
+  readonly values?: Override["spec"];
+}
+
 /** Overrides fields of an object's `spec`, or adds annotations. @returns the object */
 export function setOverride(
   kubectl: Kubectl,
   live: KubeObject,
   spec: Override["spec"],
-  more: Readonly<Record<string, string>> = {},
+  { more = {}, values = { ...specOf(live) } }: OverrideOptions = {},
 ): Promise<KubeObject> {
   const override: Override = { format: 1, by: personName(), time: new Date().toISOString(), spec };
-  const declared = (overrideOf(live) && declaredOf(live)) ?? mapValues(spec, (_value, field) => specOf(live)[field]);
+  const declared = (overrideOf(live) && declaredOf(live)) ?? mapValues(spec, (_value, field) => values[field]);
   const hasFields = Object.keys(spec).length > 0;
   const annotations = {
     ...more,

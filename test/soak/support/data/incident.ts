@@ -103,7 +103,7 @@ export function incidentSteps(step: Step, { shop, site }: OnServers): void {
       const outages =
         'ALERTS{alertname=~"SiteDown|ServiceDown|IngressBackendsDown|IngressErrors", service=~"web|worker"}';
       await expect.poll(() => query(outages), { timeout: 120_000, interval: 3000 }).toEqual([]);
-      await shop.shown(manual("scale worker reset"));
+      expect(await shop.shown(manual("scale worker reset"))).not.toContain("job resume backup");
       await shop.shown("npx quorum scale files reset");
     });
     expect(await contained()).toEqual(["1", "false"]);
