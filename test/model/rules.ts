@@ -254,7 +254,7 @@ function* otherObjects({ after, settings }: Outcome, release: Release | undefine
   const lacksSecret = secretOf(objects, "web") === mistyped && named.includes("web does not work");
   const excused = [...damagedIn(after), ...kept, ...(lacksSecret ? ["web"] : [])];
   for (const name of unreadyIn(objects)) if (!excused.includes(name)) yield `${name} is not ready`;
-  if (excused.includes("web")) return;
+  if (excused.includes("web") || after.contained["web"] === 0) return;
   const { "web.v": version, "web.file": file = "", "web.fault": status = "200" } = settings;
   const pages = secrets.map((key) => `${status} v=${version} key=${key} file=${file}`);
   const answer = page === undefined ? "no answer" : `${page.status} ${page.text.trim()}`;
@@ -282,12 +282,13 @@ function* otherPods({ objects }: Model, release: Release | undefined, names: str
   }
 }
 
-/** The services that have a pod with damaged data, or that crash by a release which got through while they were down or stopped. */
-const damagedIn = ({ objects, poisoned, releases, served }: Model): string[] =>
+/** The services that have a pod with damaged data, or that crash by a release or a secret which got through while they were down or stopped. */
+const damagedIn = ({ objects, poisoned, releases, served, isStillDown }: Model): string[] =>
   unreadyIn(objects).filter(
     (name) =>
       podsOf(objects, name).some((pod) => poisoned.includes(dataOf(pod))) ||
-      releases.get(served)?.settings[`${name}.fault`] === "crash",
+      releases.get(served)?.settings[`${name}.fault`] === "crash" ||
+      (name === "web" && isStillDown === true && secretOf(objects, "web") === mistyped),
   );
 
 /** Whether a run starts pods that crash, or that answer with errors. Errors must fail it only if the site had none. */

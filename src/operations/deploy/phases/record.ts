@@ -46,7 +46,7 @@ function adviceForDown({ stack, release, history }: WrittenRun, { failure }: Not
   const names = [...new Set(failure.objects.map(({ metadata }) => metadata.labels?.["app"] ?? ""))];
   if (others.length > 0 || !names.every((name) => Object.hasOwn(stack.config().services, name))) return undefined;
   const stop = names.map((name) => `npx quorum scale ${name} 0 --stack ${stack.name}`).join(" && ");
-  return `only a change of the app or of its data can start ${list(names)}; to stop ${names.length === 1 ? "it" : "them"} until then: ${stop}`;
+  return `only a change of the app, its secrets or its data can start ${list(names)}; to stop ${names.length === 1 ? "it" : "them"} until then: ${stop}`;
 }
 
 /** Those of a namespace that the write has created are stored also if it has failed. */
