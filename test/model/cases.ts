@@ -36,7 +36,7 @@ export const regressions: Readonly<Record<string, string>> = {
 export const withFakeFaults: Readonly<Record<string, string>> = {
   "a migration before pods that crash, and the restore of its dump":
     "up migrate.v=1 web.calls=db db.v=1; up migrate.v=2 worker.fault=crash; restore; up worker.fault=; up",
-  "a database that loses its claim": "up migrate.v=1 web.calls=db db.v=1; up web.v=2; lose; rollback; up",
+  "a database that loses its claim": "up migrate.v=1 web.calls=db db.v=1; lose; up; up web.v=2; lose; rollback; up",
   "a new key after edits by hand": "kubectl worker replicas; kubectl web DEBUG; secret second; up",
   "a release that fails after an edit by hand": "kubectl web DEBUG; up web.fault=500; secret second; recover",
   "a stop of a service that was scaled by hand": "kubectl worker replicas; scale worker 0; scale worker reset",
