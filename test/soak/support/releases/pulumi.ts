@@ -10,12 +10,12 @@ interface Preview {
 }
 
 /** Logs in, and creates the stack with its secrets. */
-export async function openBackend(fixture: OnLocalCluster, keyOfWeb = paymentKey): Promise<void> {
+export async function openBackend(fixture: OnLocalCluster, keys: Readonly<Record<string, string>> = {}): Promise<void> {
   const { shop } = fixture;
   fixture.logIn();
   await shop.typed("pulumi stack select --create dev");
   for (const key of secretKeys) {
-    const payment = key.includes(".web.") ? keyOfWeb : paymentKey;
+    const payment = keys[key.split(".")[1] ?? ""] ?? paymentKey;
     const value = key.endsWith("PAYMENT_KEY") ? payment : databasePassword;
     await shop.typed(`pulumi config set --secret --path quorum:${key} ${value}`);
   }
@@ -30,8 +30,9 @@ export function moveToPulumi(step: Step, fixture: OnLocalCluster): void {
     await shop.commit();
     await shop.shown("npx quorum up");
     // Pulumi keeps secrets in the stack file, and does not read those of the cluster.
-    const keyOfWeb = (await shop.typed("npx quorum exec web -- printenv PAYMENT_KEY")).trim();
-    await openBackend(fixture, keyOfWeb);
+    const keyOf = async (service: string) =>
+      (await shop.typed(`npx quorum exec ${service} -- printenv PAYMENT_KEY`)).trim();
+    await openBackend(fixture, { web: await keyOf("web"), worker: await keyOf("worker") });
     await shop.commit();
     const before = await uidsOf(shop, "jobs,replicasets");
     expect(await shop.json("up --engine cli")).toMatchObject({
