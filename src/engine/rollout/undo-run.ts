@@ -114,7 +114,13 @@ async function settle(
     unproven: Object.fromEntries(Object.entries(unproven).filter(([key]) => open.includes(key))),
     returned: {
       held,
-      exceptions: [...exceptions, ...left, ...secrets, ...edits, ...broken.map(({ metadata }) => notWorking(metadata.name))],
+      exceptions: [
+        ...exceptions,
+        ...left,
+        ...secrets,
+        ...edits,
+        ...broken.map(({ metadata }) => notWorking(metadata.name)),
+      ],
     },
   };
 }
