@@ -211,8 +211,12 @@ groups:
             {{ $labels.instance }} deleted blocks because its volume is full, and stores less than the configured
             retention.
           runbook_url: docs/runbooks/prometheus-storage.md
+      # The series of replaced pods count for up to three hours, and take little memory. So each level also needs a share of the limit.
       - alert: PrometheusTooManySeries
-        expr: prometheus_tsdb_head_series / on () group_left () quorum:prometheus_expected_series > 1
+        expr: |
+          prometheus_tsdb_head_series / on () group_left () quorum:prometheus_expected_series > 1
+            unless on (instance)
+          process_resident_memory_bytes{job="prometheus"} / on () group_left () quorum:prometheus_memory_limit_bytes < 0.6
         for: 15m
         keep_firing_for: 5m
         labels:
@@ -224,7 +228,10 @@ groups:
             planned for.
           runbook_url: docs/runbooks/prometheus-series.md
       - alert: PrometheusTooManySeries
-        expr: prometheus_tsdb_head_series / on () group_left () quorum:prometheus_expected_series > 1.5
+        expr: |
+          prometheus_tsdb_head_series / on () group_left () quorum:prometheus_expected_series > 1.5
+            unless on (instance)
+          process_resident_memory_bytes{job="prometheus"} / on () group_left () quorum:prometheus_memory_limit_bytes < 0.8
         for: 5m
         keep_firing_for: 5m
         labels:

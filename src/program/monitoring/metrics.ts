@@ -109,6 +109,7 @@ export function rulesOf(config: StackContext["config"], jobs: readonly ScrapeJob
     "configured-workloads": workloadRules(stackWorkloads(config), ingressBackends(config)),
     "configured-scrapes": scrapeRules({
       expectedSeries: sizing(config).series,
+      memoryMiB: prometheus.memoryMiB,
       samplesPerTarget: prometheus.samplesPerTarget,
       jobs,
       replicas: prometheus.replicas,

@@ -45,6 +45,7 @@ export const configured = jobRules([
 /** The monitoring configuration that the tests assume. */
 const scraped = scrapeRules({
   expectedSeries: 50_000,
+  memoryMiB: 512,
   samplesPerTarget: 20_000,
   jobs: [{ job_name: "kubelet" }, { job_name: "kube-state-metrics", sample_limit: 150_000 }],
   replicas: 2,

@@ -333,6 +333,22 @@ tests:
               summary: Prometheus has more series than planned
               description: p0 has 160% of the series that its memory and volume are planned for.
               runbook_url: docs/runbooks/prometheus-series.md
+  - name: the series of replaced pods alert only as the memory fills
+    interval: 1m
+    input_series:
+      - series: 'prometheus_tsdb_head_series{job="prometheus", instance="p0"}'
+        values: 80000x70
+      - series: 'process_resident_memory_bytes{job="prometheus", instance="p0"}'
+        values: 188e6x25 380e6x20 480e6x25
+    alert_rule_test:
+      - { eval_time: 25m, alertname: PrometheusTooManySeries, exp_alerts: [] }
+    promql_expr_test:
+      - expr: count by (severity) (ALERTS{alertname="PrometheusTooManySeries", alertstate="firing"})
+        eval_time: 45m
+        exp_samples: [{ labels: '{severity="warning"}', value: 1 }]
+      - expr: count by (severity) (ALERTS{alertname="PrometheusTooManySeries", alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{severity="warning"}', value: 1 }, { labels: '{severity="critical"}', value: 1 }]
   - name: alerts are dropped and queued, as no Alertmanager accepts them; another server loses one of two Alertmanagers
     interval: 1m
     input_series:

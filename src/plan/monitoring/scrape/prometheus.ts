@@ -110,9 +110,14 @@ export function scrapeRules(settings: {
   readonly balancerAddress?: string | undefined;
   /** Usage of a node's disk up to which no alert fires. @default the alerts' own levels */
   readonly toleratedDiskRatio?: number | undefined;
+  /** Memory limit of Prometheus. @default too many series alert whatever memory is left */
+  readonly memoryMiB?: number | undefined;
 }): string {
   return constantRuleFile("prometheus", [
     constantRule("quorum:prometheus_expected_series", settings.expectedSeries),
+    ...(settings.memoryMiB === undefined
+      ? []
+      : [constantRule("quorum:prometheus_memory_limit_bytes", settings.memoryMiB * 2 ** 20)]),
     constantRule("quorum:prometheus_samples_per_target", settings.samplesPerTarget),
     ...settings.jobs.flatMap(({ job_name: job, sample_limit }) =>
       sample_limit === undefined ? [] : [constantRule("quorum:scrape_job_samples_per_target", sample_limit, { job })],
