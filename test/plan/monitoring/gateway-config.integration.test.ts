@@ -125,7 +125,16 @@ describe.skipIf(isMissing(collector))("the running gateway", () => {
     const metrics = [{ name: "http.server.duration", unit: "ms", histogram }];
     const resource = traces().resourceSpans[0]?.resource;
     expect(await gateway.send("metrics", { resourceMetrics: [{ resource, scopeMetrics: [{ metrics }] }] })).toBe(200);
-    expect(await gateway.send("traces", traces())).toBe(200);
+    // As Envoy sends it, before the app's own span.
+    const ofProxy = {
+      resource: { attributes: [text("service.name", "shop.apps")] },
+      scopeSpans: [
+        {
+          spans: [{ ...traces().resourceSpans[0]?.scopeSpans[0]?.spans[0], attributes: [text("component", "proxy")] }],
+        },
+      ],
+    };
+    expect(await gateway.send("traces", { resourceSpans: [ofProxy, ...traces().resourceSpans] })).toBe(200);
 
     // Metrics and spans pass through separate pipelines, and either may arrive first.
     for (const name of ["http_server_request_duration", "calls_total"])
@@ -138,6 +147,7 @@ describe.skipIf(isMissing(collector))("the running gateway", () => {
       /^traces_span_metrics_calls_total\{.*namespace="apps".*service="shop".*span_kind="SPAN_KIND_SERVER",status_code="STATUS_CODE_ERROR"\} \d$/m,
     );
     expect(served).toContain("traces_span_metrics_duration_seconds_bucket");
+    expect(served).not.toContain("shop.apps");
     // The rules read the route to omit health checks, which the gateway has done already.
     expect(missingOnPage(seriesOf("gateway"), served, ["http_route"])).toEqual([]);
   });

@@ -80,7 +80,14 @@ export function metricsParts({ replicas, healthPaths }: MetricsStore, tls: boole
       },
       "filter/servers": {
         error_mode: "ignore",
-        traces: { span: ["kind != SPAN_KIND_SERVER", isHealthCheck('attributes["http.route"]')] },
+        // Envoy names its spans' service NAME.NAMESPACE, which would be a second service. The mesh's own metrics count these requests.
+        traces: {
+          span: [
+            "kind != SPAN_KIND_SERVER",
+            'attributes["component"] == "proxy"',
+            isHealthCheck('attributes["http.route"]'),
+          ],
+        },
       },
       "transform/spans": {
         error_mode: "ignore",
