@@ -17,6 +17,9 @@ export interface StackFile extends ParsedFile {
   readonly hasEnvironment: boolean;
 }
 
+/** Ten times the file of a thousand services. */
+const maxMiB = 4;
+
 /** @param projectName the project's name in Pulumi.yaml, which Pulumi uses as the prefix of keys without one */
 export function readStackFile(
   file: string,
@@ -24,6 +27,11 @@ export function readStackFile(
   what = basename(file),
   text = readTextFile(file),
 ): StackFile {
+  const size = Buffer.byteLength(text) / 2 ** 20;
+  if (size > maxMiB)
+    throw new Error(
+      `${what} has ${(Math.ceil(size * 10) / 10).toFixed(1)} MiB, but a stack file can have at most ${maxMiB} MiB; refer to large contents with { file: PATH }, or split the stack`,
+    );
   const document = parseYamlDocument(text, what);
   const value = asMap(yamlValue(document, { text, what }) ?? {}, what);
   const config = asMap(value["config"] ?? {}, `${what}: config`);

@@ -149,6 +149,15 @@ function refuseErrors(document: Document.Parsed, text: string, what: string): vo
   const duplicate = duplicateKeyAt(document);
   if (duplicate !== undefined && duplicate < (error?.pos[0] ?? Infinity))
     refuse(duplicate, "this key is a duplicate; remove one");
+  const exhausted = document.errors.find(({ code }) => code === "RESOURCE_EXHAUSTION");
+  if (exhausted !== undefined)
+    throw new UnreadableText(
+      what,
+      "YAML",
+      text,
+      exhausted.pos[0],
+      "this is nested hundreds of levels deep; flatten it",
+    );
   if (error !== undefined) refuse(errorOffset(error, text), reasonOf(error));
   const tag = document.warnings.find(({ code }) => code === "TAG_RESOLVE_FAILED");
   if (tag !== undefined) refuse(tag.pos[0], "this tag (!) is unknown; remove it");
