@@ -79,7 +79,11 @@ export class AnswerWatch {
         // Unless a release has recorded otherwise, an unfinished run is the cause of an error.
         const isSuspect = isUnproven && earlier === undefined && answer !== undefined;
         if (status !== undefined) watch.before.set(key, status);
-        if (status === undefined && !isSuspect) return;
+        if (status === undefined && !isSuspect) {
+          const isSilent = pod !== undefined && answer === undefined && visitor.page !== undefined && !isUnproven;
+          if (isSilent && (await mayForward(kubectl, visitor))) log(unansweredWarning(visitor));
+          return;
+        }
         if (answer === undefined && !(await mayForward(kubectl, visitor))) return;
         watch.#watched.set(key, { workload, visitor, status, isUnproven, oldRevisions: new Set(own.map(revisionOf)) });
       }),
@@ -163,6 +167,9 @@ export class AnswerWatch {
     ].join("\n");
   }
 }
+
+const unansweredWarning = ({ service, request }: VisitorRequest): string =>
+  `warning: the running pod of ${service} does not answer GET ${request.path} at 127.0.0.1, so the new pods are not compared with it; if the app listens only at the pod's address, make it listen at 0.0.0.0`;
 
 const appOf = (pod: KubeObject): string => pod.metadata.labels?.["app"] ?? "";
 const isReady = (pod: KubeObject): boolean => readyContainers(pod).includes(appOf(pod));
