@@ -28,6 +28,7 @@ export function policyFacts(config: Config, stack: string): PolicyFacts {
     trustsNamed: images.trustsNamed,
     pinnedTags: Object.keys(images.catalog).map((name) => imageReference(images.catalog, name, images.mirror)),
     etcd: membersOf(controlPlane),
+    hasOneHost: controlPlane.mode === "kubeadm" && Object.keys(controlPlane.hosts).length === 1,
     etcdBackup: etcdJobs?.backup && { ...etcdJobs.backup, encrypted: etcdJobs.backup.recipients.length > 0 },
     restoreDrill: etcdJobs?.drill.enabled ?? false,
     volumeBackup: backup,

@@ -40,6 +40,8 @@ export interface PolicyFacts {
   readonly pinnedTags: readonly string[];
   /** Voting members of each etcd cluster that the stack creates; empty for an existing cluster. */
   readonly etcd: Readonly<Record<string, number>>;
+  /** Whether the stack creates a cluster of one host. @default false */
+  readonly hasOneHost?: boolean;
   /** Backup of etcd; undefined without one. */
   readonly etcdBackup?: BackupFacts | undefined;
   /** Whether the last archive of etcd is restored on a schedule. */

@@ -31,7 +31,7 @@ export const oddEtcdMembers: StackRule = {
 export const backups: StackRule = {
   name: "backups",
   scope: "stack",
-  description: `etcd and all claims without backup: false have encrypted backups at least every ${maxGapHours} h, and etcd has a restore drill. The alerts EtcdBackupTooOld and VolumeBackupTooOld monitor the actual age.`,
+  description: `etcd and all claims without backup: false have encrypted backups at least every ${maxGapHours} h, and etcd has a restore drill. A single host with quorum:backup needs no backup of etcd. The alerts EtcdBackupTooOld and VolumeBackupTooOld monitor the actual age.`,
   check: (input) => [
     ...etcdFindings(input.facts),
     ...volumeFindings(input.facts),
@@ -40,8 +40,10 @@ export const backups: StackRule = {
   ],
 };
 
-function etcdFindings({ etcd, etcdBackup, restoreDrill }: PolicyFacts): Finding[] {
+function etcdFindings({ etcd, etcdBackup, restoreDrill, hasOneHost, volumeBackup }: PolicyFacts): Finding[] {
   if (Object.keys(etcd).length === 0) return [];
+  // The only server is rebuilt by `up`, from the backups of its volumes and secrets.
+  if (etcdBackup === undefined && hasOneHost === true && volumeBackup !== undefined) return [];
   const backup = `${etcdKey}.backup`;
   if (etcdBackup === undefined) return [key(backup, "is missing, but etcd needs backups; set a store and a recipient")];
   const found = [...staleFindings(backup, etcdBackup)];

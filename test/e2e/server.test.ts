@@ -7,7 +7,8 @@ import { readStart, succeed } from "./support/quorum.ts";
 import { failedVisits } from "./support/rented/from-router.ts";
 import { file, Internet } from "./support/rented/internet.ts";
 import { fromGuide, SmallShop, smallServer } from "./support/rented/small-shop.ts";
-import { fromSharing, stagingSecrets } from "./support/rented/sharing-guide.ts";
+import { fromSharing } from "./support/rented/sharing-guide.ts";
+import { warningsIn } from "./support/rented/warnings.ts";
 
 /** The guide to rented servers, with the installed package. The journeys in `test/soak/journeys` follow the rest of it. */
 const [internet, server, shop] = [new Internet(), smallServer(1), new SmallShop()];
@@ -19,6 +20,9 @@ const expectOrders = (count: number) =>
   expect.poll(() => visit("/orders"), { timeout: 120_000, interval: 1000 }).toBe(`${count} ordered, ${count} shipped`);
 /** The cluster's DNS caches the absence of a record for half a minute, and cert-manager asks every ten seconds. */
 const certificateWait = { timeout: 180_000, interval: 2000 };
+
+const noBackup = expect.stringContaining("quorum:services.db.volumes contain data, but there is no backup of data");
+const noRecord = expect.stringContaining(`shop.example.com A ${server.address}`);
 
 // Stack dev is only kept if it ran before the tests, and two cores cannot run both.
 const stopped = readStart().wasRunning ? existingHosts() : [];
@@ -48,14 +52,17 @@ afterAll(async () => {
 });
 
 test("init and up take a Compose app to a new server, and HTTPS follows its DNS record", async () => {
-  expect(await shop.shown(`${fromGuide("quorum init")} --env-file .env`)).toContain(
-    `shop.example.com A ${server.address}`,
-  );
+  const written = await shop.shown(`${fromGuide("quorum init")} --env-file .env`);
+  expect(written).toContain(`shop.example.com A ${server.address}`);
+  expect.soft(warningsIn(written)).toEqual([]);
   await shop.adaptStack();
   const output = await shop.shown(up);
   expect(output).toContain("https://shop.example.com");
   expect(output).not.toMatch(/^skipped/m);
-  expect(await shop.shown("npx quorum status --stack prod")).toContain(`shop.example.com A ${server.address}`);
+  const status = await shop.shown("npx quorum status --stack prod");
+  expect(status).toContain(`shop.example.com A ${server.address}`);
+  expect.soft(warningsIn(output)).toEqual([noBackup, noRecord]);
+  expect.soft(warningsIn(status)).toEqual([noRecord]);
   internet.setRecords({ "shop.example.com": [server.address] });
   await expect.poll(() => visit(), certificateWait).toBe("first");
   await expectOrders(0);
@@ -82,16 +89,18 @@ test("the kubelet has the users' thresholds and reservations, and watches the se
 test("no request fails during a change and its rollback", async () => {
   const failed = await failedVisits([server], async () => {
     await shop.release("second");
-    expect(await shop.shown(up)).toMatch(/sent 1 of \d+ layers/);
+    const output = await shop.shown(up);
+    expect(output).toMatch(/sent 1 of \d+ layers/);
+    expect.soft(warningsIn(output)).toEqual([noBackup]);
     await expectRelease("second");
-    await shop.shown("npx quorum rollback --stack prod");
+    expect.soft(warningsIn(await shop.shown("npx quorum rollback --stack prod"))).toEqual([noBackup]);
     await expectRelease("first");
   });
   expect(failed).toEqual([]);
 });
 
 test("staging shares the server, with its own database, and production fails no request", async () => {
-  shop.write({ "../staging.env": stagingSecrets });
+  shop.write({ "../staging.env": shop.read(".env").replaceAll("=", "=staging-") });
   await shop.shown(fromSharing("new staging"));
   expect(await failedVisits([server], () => shop.shown(fromSharing("staging.env")))).toEqual([]);
   internet.setRecords({ "shop.example.com": [server.address], "staging.example.com": [server.address] });
@@ -106,8 +115,8 @@ test("staging shares the server, with its own database, and production fails no 
 test("with backups and a receiver, someone is notified, and a dropped table comes back", async () => {
   await shop.release("first");
   await shop.addBackups();
-  await shop.shown(up);
-  await shop.shown(fromGuide("alert test"));
+  for (const command of [up, fromGuide("alert test"), up, fromGuide("quorum status")])
+    expect.soft(warningsIn(await shop.shown(command)), command).toEqual([]);
   expect(internet.notifications.join("\n")).toMatch(/^\/slack .*test/im);
   expect(await shop.shown(fromGuide("CREATE TABLE trial"))).toMatch(/count \n-+\n +1000\n/);
   await expectOrders(50);

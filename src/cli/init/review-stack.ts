@@ -13,6 +13,8 @@ import { capacityOf, reportCapacity } from "../../operations/deploy/check-capaci
 import type { Log } from "../../system/output.ts";
 import { offerOf } from "../../plan/platform/index.ts";
 
+const allVolumes = "quorum:services.*.volumes";
+
 /**
  * Checks a new stack on own servers as `up` will, and prints what its owner does next.
  *
@@ -25,8 +27,14 @@ export async function reviewStack(name: string, file: string, log: Log): Promise
   const accepted = rendered?.violations ?? [];
   for (const violation of accepted.filter(({ rule }) => rule !== "backups"))
     log(`warning: accepted in quorum:policy.exceptions: ${violationLine(violation)}`);
+  // A volume that a TODO adds must not stop the first deployment either. `up` warns of each until it has a backup.
+  const mayGetVolumes =
+    rendered !== undefined && isProduction(name) && Object.keys(stack.config().images.builds).length > 0;
   const unique = new Map(
-    accepted.map(({ rule, object }) => [`${rule} ${object}`, { rule, object: withoutRun(object) }]),
+    [...accepted, ...(mayGetVolumes ? [{ rule: "backups", object: allVolumes }] : [])].map(({ rule, object }) => {
+      const pattern = withoutRun(object).replace(/^quorum:services\.[^.]+\.volumes$/, allVolumes);
+      return [`${rule} ${pattern}`, { rule, object: pattern }];
+    }),
   );
   const exceptions = [...unique.values()].map((item) => ({
     ...item,

@@ -14,3 +14,4 @@ export { endpointProblems } from "./endpoint-problems.ts";
 export { resizeProblems } from "./resize-problems.ts";
 export { hostStepImages, hostStepReferences } from "./host-images.ts";
 export type { StackOnHosts } from "./stack-on-hosts.ts";
+export { deploymentWarnings } from "./plan-warnings.ts";

@@ -16,16 +16,7 @@ export function warningsOf(settings: KubeadmSettings, { hosts, placements }: Pla
   const members = placements.filter(({ etcd }) => etcd > 0);
   const serving = placements.filter(({ apiServers }) => apiServers > 0);
   const [only] = members;
-  const warnings: string[] = [];
-  if (members.length === 1 && only !== undefined && !settings.local) {
-    warnings.push(
-      placements.length === 1
-        ? "one control-plane host: if it fails, the cluster is down and its data is lost; three hosts tolerate the failure of one"
-        : `all etcd members are on ${only.host}: if it fails, the cluster is down and its data is lost; three hosts with etcd tolerate the failure of one`,
-    );
-    if (!only.redundantStorage)
-      warnings.push(`the disk of ${only.host} has the only copy of the data: mirror it and set storage: redundant`);
-  }
+  const warnings = singleMemberWarnings(settings, placements);
   if (members.length === 1 && givenEndpoint(settings) === undefined && !settings.local) {
     warnings.push(
       "no endpoint: more control-plane hosts can join only after `npx quorum control-plane endpoint`; set an endpoint or a load balancer now to avoid that",
@@ -57,6 +48,28 @@ export function warningsOf(settings: KubeadmSettings, { hosts, placements }: Pla
     warnings.push("no host accepts ordinary pods: set schedulable: true on one or add a worker");
   }
   return [...warnings, ...neutronWarnings(settings), ...eventsWarnings(settings, placements)];
+}
+
+function singleMemberWarnings({ local }: KubeadmSettings, placements: readonly Placement[]): string[] {
+  const [only, other] = placements.filter(({ etcd }) => etcd > 0);
+  if (only === undefined || other !== undefined || local) return [];
+  return [
+    placements.length === 1
+      ? "one control-plane host: if it fails, the cluster is down and its data is lost; three hosts tolerate the failure of one"
+      : `all etcd members are on ${only.host}: if it fails, the cluster is down and its data is lost; three hosts with etcd tolerate the failure of one`,
+    ...(only.redundantStorage
+      ? []
+      : [`the disk of ${only.host} has the only copy of the data: mirror it and set storage: redundant`]),
+  ];
+}
+
+/** The warnings of a plan that a deployment prints. Whoever has one server has chosen its risks, so only `plan` names those. */
+export function deploymentWarnings(
+  settings: KubeadmSettings,
+  { hosts, placements, warnings }: ControlPlanePlan,
+): string[] {
+  const chosen = hosts.length === 1 ? singleMemberWarnings(settings, placements) : [];
+  return warnings.filter((warning) => !chosen.includes(warning));
 }
 
 /** Zones or physical machines whose failure loses the quorum, although etcd has several hosts. */

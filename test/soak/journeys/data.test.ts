@@ -20,10 +20,10 @@ const fixture = new OnServers({
       "services/files": filesService,
       "services/copy": copyService,
       "security/generatedSecrets": { files: {}, copy: {} },
-      "policy/exceptions/1": {
-        rule: "protected-data",
-        object: "StatefulSet apps/copy",
-        reason: "It is a copy that can be made again.",
+      policy: {
+        exceptions: [
+          { rule: "protected-data", object: "StatefulSet apps/copy", reason: "It is a copy that can be made again." },
+        ],
       },
     });
     await shop.shown("npx quorum pull");

@@ -264,7 +264,7 @@ export function etcdJobRules(controlPlane: EtcdJobControlPlane): string {
   return constantRuleFile("etcd-care", rules);
 }
 
-/** Warnings about etcd's backups and maintenance. */
+/** Warnings about etcd's backups and maintenance. A missing backup or drill is a finding of the policy, whose exception accepts it. */
 export function etcdJobWarnings(
   controlPlane: EtcdJobControlPlane & { readonly local?: boolean },
   watched: boolean,
@@ -276,10 +276,6 @@ export function etcdJobWarnings(
     const keys = { schedule: `${key}.${task}.schedule`, timeZone: `${key}.${task}.timeZone` };
     return settings === undefined ? [] : clockChangeWarnings(keys, settings.schedule, settings.timeZone);
   });
-  if (backup === undefined && controlPlane.local !== true)
-    warnings.push(`${key}.backup is not set: if etcd is lost, the whole cluster is lost; set recipients and store`);
-  if (backup !== undefined && drill === undefined)
-    warnings.push(`${key}.drill is off: restores of its backups are not tested`);
   if (backup !== undefined && !watched)
     warnings.push(
       `${key}.backup is not monitored: its alerts need node-exporter and Prometheus, and one of them is disabled`,

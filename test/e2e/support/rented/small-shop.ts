@@ -126,7 +126,7 @@ git init --quiet && npm install -D ${archive ?? (await packageArchive())}`);
     this.edit({
       ...backupDifferences(),
       "monitoring/alertmanager/unattended": undefined,
-      "policy/exceptions/1": undefined,
+      policy: undefined,
       ...differences,
     });
     await this.setSecrets("prod", 4);

@@ -48,7 +48,9 @@ export class OnServers implements Fixture {
     this.pointAt(servers[0]);
     await shop.shown(`${fromGuide("quorum init")} --env-file .env`);
     await shop.adaptStack();
-    await shop.addBackups();
+    // Up to 0.4.0, the guide kept this exception.
+    const ofEtcd = { rule: "backups", object: "quorum:controlPlane.etcd.backup", reason: "backups are not set up yet" };
+    await shop.addBackups(firstPackage === undefined ? {} : { policy: { exceptions: [ofEtcd] } });
     await prepare?.(shop);
     await shop.commit();
     await shop.shown(fromGuide("quorum up"));

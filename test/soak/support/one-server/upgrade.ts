@@ -2,6 +2,8 @@ import { expect } from "vitest";
 import { localRelease } from "../../../../src/local/local-kubernetes.ts";
 import { runcVersion } from "../../../../src/plan/control-plane/steps/index.ts";
 import { openPorts } from "../../../e2e/support/rented/from-router.ts";
+import { fromGuide } from "../../../e2e/support/rented/small-shop.ts";
+import { warningsIn } from "../../../e2e/support/rented/warnings.ts";
 import type { Step } from "../journey/journey.ts";
 import { onServer } from "../journey/on-servers.ts";
 import { platformUse, podUse } from "../pod-use.ts";
@@ -36,6 +38,13 @@ export function upgradeSteps(step: Step, { fixture: { shop, site }, server }: St
     const restarts = async () => (await shop.status()).workloads.find(({ name }) => name === "worker");
     await onServer(server, "pkill -f '^node worker.cjs'");
     await expect.poll(restarts, patiently).toMatchObject({ restarts: 1, ready: 1 });
+  });
+
+  step("after part 2 of the guide, its commands print no warning", async () => {
+    shop.edit({ policy: undefined });
+    await shop.commit();
+    for (const command of ["quorum up", "quorum status", "alert test"].map(fromGuide))
+      expect(warningsIn(await shop.shown(command)), command).toEqual([]);
   });
 
   step("a changed line is deployed from a colleague's clone, and an old image is deleted", async () => {

@@ -22,10 +22,7 @@ export async function addArchives(shop: Shop): Promise<void> {
   const store = { s3: { ...s3, accessKeyId, secretAccessKey } };
   // The steps count archives, so the first scheduled one is an hour away.
   const schedule = `${new Date().getUTCMinutes()} * * * *`;
-  shop.edit({
-    "controlPlane/etcd/backup": { recipients: [recipient], store, schedule },
-    "policy/exceptions": undefined,
-  });
+  shop.edit({ "controlPlane/etcd/backup": { recipients: [recipient], store, schedule } });
   for (const key of ["accessKeyId", "secretAccessKey"])
     await shop.typed(`echo ${storeKey} | npx quorum secret set s3.${key} --stage`);
 }
