@@ -1,3 +1,4 @@
+import { isPublicVariable } from "../plan/images/index.ts";
 import { type Problem, problemAt, secretIn, secretName, stringsIn } from "../plan/util/index.ts";
 import type { StoredConfig, ValuePath } from "./encrypted.ts";
 import { isSecretItself } from "./secret-keys.ts";
@@ -12,7 +13,7 @@ export function plainSecrets({ raw, secretSections, encrypted }: StoredConfig): 
     secretSections.includes(valuePath[0] ?? "") &&
     (encrypted === undefined || encrypted.some((path) => path.every((key, index) => key === valuePath[index])));
   return stringsIn(raw)
-    .filter(({ path, text }) => isSecretText(path, text) && !isEncrypted(path))
+    .filter(({ path, text }) => isSecretText(path, text) && !isEncrypted(path) && !isForPages(path))
     .map(({ path }) =>
       problemAt(`quorum:${path.join(".")}`, {
         rule: "is a secret in plain text, visible to everyone who can read the stack file",
@@ -20,6 +21,9 @@ export function plainSecrets({ raw, secretSections, encrypted }: StoredConfig): 
       }),
     );
 }
+
+/** A key that a build writes into its pages is meant for every visitor. */
+const isForPages = (path: ValuePath): boolean => path[0] === "images" && isPublicVariable(path.at(-1) ?? "");
 
 /** Whether a string at a path in the sections is a secret, by its key or its format. */
 export function isSecretText(path: ValuePath, text: string): boolean {

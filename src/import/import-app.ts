@@ -46,11 +46,11 @@ export async function importApp(given: ImportRequest): Promise<Written> {
   const cluster = { ...given.cluster, ...(await clusterFacts(stack, given.cluster, say)) };
   const { platforms, apart: namespace, hasRegistry = false } = cluster;
   const roomMiB = serviceMemoryMiB(cluster.serversMiB ?? [], cluster.offer !== undefined && !isProduction(stack));
-  const stated = { ...chosen, stack, platforms, namespace, hasRegistry, roomMiB };
+  const hostnames = (cluster.domains ?? []).map(({ hostname }) => hostname);
+  const ofStack = { stack, platforms, namespace, hasRegistry, roomMiB, hostnames };
+  const stated = { ...chosen, ...ofStack, servesOthers: servesOthers(stack, cluster) };
   const env =
-    source?.kind === "compose" && servesOthers(stack, cluster)
-      ? withoutLocalEnv(source, stated, workspace.root)
-      : undefined;
+    source?.kind === "compose" && stated.servesOthers ? withoutLocalEnv(source, stated, workspace.root) : undefined;
   env?.notes.forEach((note) => say(note));
   const request = { ...given, source: env?.source ?? source };
   const input = { ...stated, ...(env && { shell: env.shell }) };
@@ -102,13 +102,16 @@ async function readImagesOf(
   input: UserInput,
   { platforms = [], mirror, hasPrometheus }: ClusterChoice,
 ): Promise<
-  Pick<UserInput, "images" | "dockerVolumes"> & { digests: ReadonlyMap<string, string>; canPullGrafana: boolean }
+  Pick<UserInput, "images" | "dockerVolumes" | "localImages"> & {
+    digests: ReadonlyMap<string, string>;
+    canPullGrafana: boolean;
+  }
 > {
   const compose = source?.kind === "compose" ? source : undefined;
   const sample = source === undefined ? [{ image: sampleImage, users: [] }] : [];
   const wanted = compose === undefined ? sample : requiredImages(servicesOf(compose, input).services, compose.files);
   const grafana = imageReference(imageCatalog(), "grafana");
-  const [{ facts, digests, problems }, pullable, volumes] = await Promise.all([
+  const [{ facts, digests, problems, local = new Set<string>() }, pullable, volumes] = await Promise.all([
     read(wanted, { platforms, mirror, here: dockerImage }),
     read(hasPrometheus === true ? [] : [{ image: grafana, users: [] }], { platforms, mirror }),
     compose && dockerVolumes(),
@@ -127,7 +130,13 @@ async function readImagesOf(
       if (built !== undefined) images.set(key, built);
     }
   }
-  return { images, digests, dockerVolumes: volumes ?? new Set(), canPullGrafana: pullable.facts.has(grafana) };
+  return {
+    images,
+    digests,
+    localImages: local,
+    dockerVolumes: volumes ?? new Set(),
+    canPullGrafana: pullable.facts.has(grafana),
+  };
 }
 
 /** The app's sections, after questions for the ports that neither the Compose file nor the images have. */

@@ -3,6 +3,7 @@ import { basename, dirname, join, posix, relative, resolve } from "node:path";
 import { type BuildInputs, isContextUrl, resolveContexts } from "../../components/image/context-hash.ts";
 import { ignoreRules } from "../../components/image/ignore-rules.ts";
 import { readTextFile } from "../config/text-file.ts";
+import { isPublicVariable, usableArguments } from "../plan/images/index.ts";
 import { list, parseDockerIgnore } from "../plan/util/index.ts";
 import { git } from "./build-labels.ts";
 import { entriesBelow, ignoreFileOf } from "./state-in-context.ts";
@@ -35,6 +36,23 @@ export function envFileWarnings(builds: Readonly<Record<string, WrittenBuild>>, 
         `quorum:images.builds.${name} copies ${list(paths)}, which Git does not track, so values of this machine can end up in the image and its registry; write plain settings in env, give secrets with npx quorum secret set, and add ${list(paths)} at the end of ${relative(root, ignoreFile)}`,
     ),
   );
+}
+
+/** Docker ignores an argument that the Dockerfile does not declare. The pod is then healthy, and its pages lack the value. */
+export function unusedArgumentWarnings(
+  builds: Readonly<Record<string, WrittenBuild & { readonly args?: object }>>,
+  root: string,
+): string[] {
+  return Object.entries(builds).flatMap(([name, { context, dockerfile = join(context, "Dockerfile"), ...build }]) => {
+    const given = Object.keys(build.args ?? {}).filter(isPublicVariable);
+    const file = resolve(root, dockerfile);
+    if (given.length === 0 || build.digest !== undefined || !existsSync(file)) return [];
+    const usable = usableArguments([readTextFile(file), ...(build.append ?? [])].join("\n"));
+    const lost = given.filter((argument) => !usable.includes(argument));
+    return lost.length === 0
+      ? []
+      : `quorum:images.builds.${name}.args has ${list(lost)}, which ${dockerfile} does not use; before the RUN that builds, add the line ARG ${lost.join(" ")}`;
+  });
 }
 
 /** The env files that Git does not track, and that a build copies in any of its stages. */

@@ -16,12 +16,12 @@ import { missingAddonWarnings } from "../config/missing-addons.ts";
 import { runnerOf } from "../config/runner.ts";
 import type { StackConfig } from "./load-config.ts";
 import { entrypointWarnings } from "./entrypoint-warnings.ts";
-import { envFileWarnings } from "./env-in-context.ts";
+import { envFileWarnings, unusedArgumentWarnings } from "./env-in-context.ts";
 import { projectRoot } from "../roots/index.ts";
 import { openAccessWarnings } from "../plan/monitoring/index.ts";
 import { asAdvice } from "../system/advice.ts";
 import { advise, adviseForProduction } from "./advise.ts";
-import { planControlPlane } from "../plan/control-plane/index.ts";
+import { deploymentWarnings, planControlPlane } from "../plan/control-plane/index.ts";
 import { agentWarnings } from "./host-step-args.ts";
 import { isPulumiEngine } from "./supervisor.ts";
 
@@ -39,11 +39,12 @@ export function logWarnings(config: StackConfig): void {
   const silence = alertSilence(config);
   adviseForProduction([...(silence === undefined ? [] : [formatProblem(silence)]), ...workloadWarnings(config)]);
   if (controlPlane.mode === "kubeadm" && !controlPlane.local)
-    adviseForProduction(planControlPlane(controlPlane).warnings);
+    adviseForProduction(deploymentWarnings(controlPlane, planControlPlane(controlPlane)));
   advise([
     ...config.warnings.filter((warning) => !dataWarnings.includes(warning)),
     ...uncalledServiceWarnings(config),
     ...entrypointWarnings(config, projectRoot),
+    ...unusedArgumentWarnings(config.images.builds, projectRoot),
     ...ignoredReplicaWarnings(config),
     ...scheduleWarnings(config),
     ...trafficWarnings(config),

@@ -27,8 +27,8 @@ it.each([
     "ADDRESS/32, port: 587 }; see docs/apps/mail.md",
   ],
   ["dev", { ...web, environment: { DB_HOST: "db", DB_PORT: "5432" } }, [80, 443], ""],
-  ["dev", { image: "example/web" }, undefined, "it cannot connect to the internet"],
-  ["prod-eu", web, undefined, "it cannot connect to the internet"],
+  ["dev", { image: "example/web" }, undefined, "web cannot connect to the internet"],
+  ["prod-eu", web, undefined, "web cannot connect to the internet"],
 ])("in stack %s, %j can connect to the ports %j of the internet", (stack, keys, ports, remark) => {
   const app = converted({ services: { web: keys }, networks: { closed: { internal: true }, open: {} } }, {}, stack);
   expect((app.web["outbound"] as { port: number }[] | undefined)?.map(({ port }) => port)).toEqual(ports);

@@ -190,10 +190,10 @@ it("an image or a path that needs an untracked value gets the variable's name, a
   expect(written).not.toMatch(/sesame|barley/);
 });
 
-it("a variable that Compose requires becomes a secret without a value", () => {
+it("a variable that the app requires becomes a secret without a value", () => {
   const { web, secrets, said } = converted({ environment: { BANK: "${BANK:?is required}" } }, {}, {});
   expect([web["secrets"], secrets]).toEqual([{ env: { BANK: unset } }, {}]);
-  expect(said).toContain("web: Compose requires BANK");
+  expect(said).toContain("web: the app requires BANK");
 });
 
 it("a database's password that Git does not have is kept, and a committed one is generated", () => {

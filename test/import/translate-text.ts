@@ -10,7 +10,7 @@ export function translateText(text: string, files: Files = {}, options: Importin
     { stack: "prod", images: undefined, hasRegistry: false, ...options },
   );
   const common =
-    /^(unlike in Docker, it cannot connect|no port is known|Compose gives others no fixed port|\{?\S*Dockerfile does not exist)/;
+    /^(unlike in Docker, .* cannot connect|the files that it writes are lost|no port is known|Compose gives others no fixed port|\{?\S*Dockerfile does not exist)/;
   return { ...app, remarks: app.todos.map((todo) => todo.text).filter((one) => !common.test(one)) };
 }
 

@@ -96,7 +96,8 @@ it.each([
   db: { image: "${image}", volumes: ["db:/var/lib/postgresql/data"] }
 `);
   const name = image.includes(":") ? image : `${image}:latest`;
-  expect(services).toEqual({ db: { image: name, ...keys, volumes: { db: { mountPath, storageGiB: 10 } } } });
+  const shm = { mountPath: "/dev/shm", emptyDir: { medium: "Memory" } };
+  expect(services).toEqual({ db: { image: name, ...keys, volumes: { db: { mountPath, storageGiB: 10 }, shm } } });
 });
 
 it("a job has the same access as in Compose, and a migration is not retried", () => {

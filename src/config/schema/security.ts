@@ -65,6 +65,15 @@ export const securitySchema = mapping({
   })
     .optional()
     .describe("Verification of image signatures by sigstore's policy-controller, which must be installed."),
+  envFileVariables: named(
+    text("the name or the key of a secret", "POSTGRES_PASSWORD", /^\S+$/, 512),
+    text("the name of a variable", "DB_PASSWORD", /^[\w.-]+$/, 253),
+    "variables, by secret",
+  )
+    .default({})
+    .describe(
+      "The variable from which `npx quorum secret set --env-file` takes a secret, if the file lacks the secret's own name.",
+    ),
   generatedSecrets: named(
     text("the name of a Secret", "shop-database", dnsName, 200),
     generatedSecret,

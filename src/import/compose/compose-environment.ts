@@ -1,4 +1,4 @@
-import type { ProjectFiles } from "../project/project-files.ts";
+import { envText, type ProjectFiles } from "../project/project-files.ts";
 import type { Report } from "../project/todos.ts";
 import { isTypedMap, pairsOf, type Typed, type TypedMap } from "./compose-file.ts";
 import { type FilledContent, keysIn } from "./content.ts";
@@ -45,7 +45,7 @@ export function environmentOf(
   const outerInGit = { ...ofOwn(own.filter((item) => item.marked === item.value)), ...committed };
   let inGit: Variables = {};
   for (const { path, required, isRaw } of envFilesOf(keys["env_file"])) {
-    const text = files.text(path);
+    const text = envText(path, files);
     if (text === undefined && required)
       report(name, `{} does not exist, so its variables are missing; ${variableAdvice()}`, path);
     const file = readEnvFile(text ?? "", { outer, before: values, isRaw });

@@ -1,4 +1,5 @@
 import { basename } from "node:path/posix";
+import { isPublicVariable } from "../../plan/images/index.ts";
 import { mapValues } from "../../plan/util/index.ts";
 import { isKnownSetting } from "../../system/plain-settings.ts";
 import type { ProjectFiles } from "../project/project-files.ts";
@@ -6,7 +7,7 @@ import type { Report } from "../project/todos.ts";
 import { type ComposeFile, isTypedMap, stringsOf, type TypedMap } from "./compose-file.ts";
 import { type Fill, loadProject } from "./compose-parts.ts";
 import { type EnvFile, invalidLine, readEnvFile } from "./env-file.ts";
-import { isPlain, isSecretName, markPrivate, withOwnMarks } from "./private-values.ts";
+import { isPlain, isSecretName, isWithheld, looksSecret, markPrivate, withOwnMarks } from "./private-values.ts";
 import { listIn, projectVariables } from "./project-variables.ts";
 import { isRequested } from "./services.ts";
 import { variableAdvice } from "./variable-advice.ts";
@@ -81,7 +82,10 @@ export function filledContent(compose: ComposeFile, files: ProjectFiles, inputs:
     ...Object.keys(services),
   ];
   const isSetting = (name: string, value: string): boolean =>
-    plain.includes(name) || isPlain(name, value, Object.keys(services)) || isKnownSetting(name, value, appNames);
+    plain.includes(name) ||
+    isPlain(name, value, Object.keys(services)) ||
+    isKnownSetting(name, value, appNames) ||
+    (isPublicVariable(name) && !looksSecret(name, value) && !isWithheld(name, value));
   const isPrivate = (name: string, value: string): boolean =>
     !isSetting(name, value) &&
     !isDefault(name, value) &&
@@ -118,9 +122,15 @@ export const keysIn = ({ services }: TypedMap, name: string): TypedMap =>
 /**
  * Reports the variables that these services lack.
  *
+ * @param adviceFor how to set a variable that is required, if more is known about it
  * @returns their names
  */
-export function reportVariables(names: readonly string[], project: FilledContent, report: Report): string[] {
+export function reportVariables(
+  names: readonly string[],
+  project: FilledContent,
+  report: Report,
+  adviceFor: (name: string) => string | undefined = () => undefined,
+): string[] {
   const { written, variables, envFiles, unset } = project;
   for (const [path, { invalidLines }] of envFiles)
     for (const line of invalidLines) report(undefined, invalidLine(path, line));
@@ -141,7 +151,7 @@ export function reportVariables(names: readonly string[], project: FilledContent
     report(
       serviceAt(path),
       isRequired
-        ? "Compose requires {}, but no value is set; set each secret that has it with: npx quorum secret set"
+        ? `the app requires {}, but no value is set; ${adviceFor(name) ?? "set each secret that has it with: npx quorum secret set"}`
         : `no value is set for {}, so it is empty, as in Compose; ${variableAdvice(name, "in its place")}`,
       name,
     );

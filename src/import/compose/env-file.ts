@@ -43,7 +43,9 @@ const rawStatement = statementOf(String.raw`(?<name>[^\s=]+)(?:=(?<raw>[^\n]*)|(
  * @see https://docs.docker.com/reference/compose-file/services/#env_file-format
  */
 export function readEnvFile(written: string, { outer = {}, before = {}, isRaw = false }: Scope = {}): EnvFile {
-  const text = written.replace(/^\uFEFF/, "").replace(/\r(?=\n)/g, (end) => (isRaw ? "" : end));
+  // Compose would read all lines of such a file as one value.
+  const lines = written.includes("\n") ? written : written.replaceAll("\r", "\n");
+  const text = lines.replace(/^\uFEFF/, "").replace(/\r(?=\n)/g, (end) => (isRaw ? "" : end));
   const values: Record<string, string> = {};
   const references = new Map<string, Reference[]>();
   const invalidLines: number[] = [];

@@ -1,4 +1,4 @@
-import { mapValues, secretName } from "../../plan/util/index.ts";
+import { mapValues, secretIn, secretName } from "../../plan/util/index.ts";
 import { isTypedMap, type Typed } from "./compose-file.ts";
 
 /** A part of a string. */
@@ -14,6 +14,21 @@ const smallNumber = /^v?\d{1,5}(\.\d{1,5}){0,2}$/;
 /** A name can hide a value, but never shows that one is harmless. */
 export const isSecretName = (name: string): boolean =>
   secretName.test(name) || /(^|[_.])(pass|pin|salt|secret_key_base|(master|app)_key)$/i.test(name);
+
+/** Credentials in a URL, the password of a connection string, and Stripe's secret keys. */
+const credentials = /:\/\/[^\s/]*@|(password|pwd|secret|token|key)=|\b[sr]k_(live|test)_/i;
+
+export const hasCredentials = (value: string): boolean => secretIn(value) !== undefined || credentials.test(value);
+
+export const looksSecret = (name: string, value: string): boolean =>
+  (isSecretName(name) || /SECRET|PRIVATE|SERVICE_ROLE/.test(name) || hasCredentials(value)) &&
+  !isPlain(name, value, []);
+
+/** Stands for a value of this machine that a stack must not get. */
+export const withheldValue = (name: string, variant: "unset" | "other" = "unset"): string => `${variant}-${name}`;
+
+export const isWithheld = (name: string, value: string): boolean =>
+  value === withheldValue(name) || value === withheldValue(name, "other");
 
 /** Whether a value may be written to a stack file although Git does not have it: a boolean, a small number, or the name of a service. */
 export const isPlain = (name: string, value: string, services: readonly string[]): boolean =>

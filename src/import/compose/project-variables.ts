@@ -1,4 +1,4 @@
-import type { ProjectFiles } from "../project/project-files.ts";
+import { envText, type ProjectFiles } from "../project/project-files.ts";
 import { type EnvFile, readEnvFile } from "./env-file.ts";
 import type { Variables } from "./variables.ts";
 
@@ -21,7 +21,7 @@ export function projectVariables(
   const envFiles = new Map<string, EnvFile>();
   let before: Variables = {};
   for (const path of named.length > 0 ? named : isDisabled ? [] : (paths ?? [".env"])) {
-    const text = files.text(path);
+    const text = envText(path, files);
     if (text === undefined && named.length > 0)
       throw new Error(
         `COMPOSE_ENV_FILES has ${path}, which does not exist; use a path from the Compose file's directory`,

@@ -79,6 +79,12 @@ export const stagesOf = (text: string): string[] =>
     instruction === "FROM" ? (withoutFlags(rest).split(/\s+/)[2] ?? "").toLowerCase() : [],
   );
 
+/** The names of all arguments that a Dockerfile declares. */
+export const argumentNamesOf = (text: string): string[] =>
+  instructionsOf(text).flatMap(([instruction, rest]) =>
+    instruction === "ARG" ? (wordsOf(rest) ?? []).map((word) => word.replace(/=.*/s, "")) : [],
+  );
+
 export const variablesOf = (env: ImageConfig["Env"]): Strings =>
   Object.fromEntries((env ?? []).map((pair) => pair.split(/=(.*)/s, 2) as [string, string]));
 

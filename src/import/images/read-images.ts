@@ -24,6 +24,8 @@ export interface ReadImages {
   /** By the images' names as written; without those that could not be read. */
   readonly facts: ReadonlyMap<string, ImageFacts>;
   readonly digests: ReadonlyMap<string, string>;
+  /** The images that Docker has on this machine, and their registry does not. @default none */
+  readonly local?: ReadonlySet<string>;
   /** Messages for the user: one for each registry that did not return something. */
   readonly problems: readonly string[];
 }
@@ -64,6 +66,7 @@ export async function readImages(desired: readonly ImageToRead[], sources: Image
   return {
     facts: new Map(found),
     digests: new Map(pinned),
+    local: new Set(results.flatMap(({ image, isLocal }) => (isLocal === true ? image : []))),
     problems: [
       ...[...failures].map(([start, images]) => {
         const [{ fix, image } = { fix: "", image: "" }] = images;
@@ -84,12 +87,15 @@ interface Outcome {
   readonly digest?: string;
   readonly problem?: Problem;
   readonly otherPlatform?: string;
+  readonly isLocal?: boolean;
 }
 
 interface Problem {
   readonly registry: string;
   readonly reason: string;
   readonly fix: string;
+  /** Whether the registry has answered that it has no such image for this user. */
+  readonly isAbsent?: boolean;
 }
 
 async function readOne({ image, users }: ImageToRead, sources: ImageLookup, signal: AbortSignal): Promise<Outcome> {
@@ -112,6 +118,7 @@ async function readOne({ image, users }: ImageToRead, sources: ImageLookup, sign
     image,
     facts: imageFacts(read, files),
     ...("digest" in own && { digest: own.digest }),
+    isLocal: "problem" in ofMirror && "problem" in own && own.problem.isAbsent === true,
     ...(!isForNodes && {
       otherPlatform: `${image} supports ${read.platforms.join(", ")}, but the cluster's nodes are ${platforms.join(", ")}; choose another image`,
     }),
@@ -137,9 +144,15 @@ async function readFrom(
       pinned === undefined ? await repository.find(tag ?? "latest") : { state: "found" as const, digest: pinned };
     if (response.state === "refused")
       return {
-        problem: { registry, reason: `answered ${response.status}`, fix: `docker login ${registry}, ${again}` },
+        problem: {
+          registry,
+          reason: `answered ${response.status}`,
+          fix: `docker login ${registry}, ${again}`,
+          isAbsent: true,
+        },
       };
-    if (response.state === "absent") return { problem: { registry, reason: "answered 404", fix: "correct the name" } };
+    if (response.state === "absent")
+      return { problem: { registry, reason: "answered 404", fix: "correct the name", isAbsent: true } };
     const { digest } = response;
     const file = join(cache, `${[digest.slice("sha256:".length), ...platforms].join("-").replaceAll("/", "-")}.json`);
     const cached = readCache(file);

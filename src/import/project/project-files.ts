@@ -32,6 +32,17 @@ export const isEmpty = (directory: string, files: ProjectFiles): boolean =>
 export const exists = (path: string, files: ProjectFiles): boolean =>
   files.names(path) !== undefined || files.names(dirname(path))?.includes(basename(path)) === true;
 
+/** The content of a file with variables; undefined if it is missing. @throws if it is too large */
+export function envText(path: string, files: ProjectFiles): string | undefined {
+  const text = files.text(path);
+  const stats = text === undefined ? statSync(resolve(files.directory, path), { throwIfNoEntry: false }) : undefined;
+  if (stats?.isFile() === true && stats.size > largestText)
+    throw new Error(
+      `${path} has ${Math.ceil(stats.size / 1000)} kB, but an env file can have at most ${largestText / 1000} kB; move large values into files, and mount those`,
+    );
+  return text;
+}
+
 /** Whether only another user can read a file. Databases keep their directories like that. */
 const isClosed = (error: unknown) => ["EACCES", "EPERM"].includes((error as NodeJS.ErrnoException).code ?? "");
 

@@ -1,7 +1,7 @@
-import { list, secretIn } from "../../plan/util/index.ts";
+import { list } from "../../plan/util/index.ts";
 import { environmentOf } from "../compose/compose-environment.ts";
 import { type FilledContent, keysIn } from "../compose/content.ts";
-import { isSecretName } from "../compose/private-values.ts";
+import { hasCredentials, isSecretName } from "../compose/private-values.ts";
 import { listIn } from "../compose/project-variables.ts";
 import { referencesIn, valueOf } from "../compose/variables.ts";
 import { argumentsOf } from "../images/builds.ts";
@@ -21,8 +21,6 @@ interface ChosenApp {
   readonly files: ProjectFiles;
 }
 
-/** Credentials in a URL, and the password of a connection string. */
-const credentials = /:\/\/[^\s/]*@|(password|pwd|secret|token|key)=/i;
 /** A shorter secret is part of many values by chance. */
 const minSecretLength = 4;
 
@@ -84,6 +82,6 @@ function objectionTo(name: string, variables: readonly Variable[]): string | und
   if (isSecretName(name)) return "that is the name of a secret, which must not be committed";
   const secrets = variables.filter((other) => isSecretName(other.name) && other.value.length >= minSecretLength);
   const hasSecret = (value: string): boolean =>
-    secretIn(value) !== undefined || credentials.test(value) || secrets.some((other) => value.includes(other.value));
+    hasCredentials(value) || secrets.some((other) => value.includes(other.value));
   return values.some(hasSecret) ? "its value contains a secret, which must not be committed" : undefined;
 }

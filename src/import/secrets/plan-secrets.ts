@@ -22,6 +22,8 @@ export interface SplitEnvironment {
   readonly generated: Record<string, string>;
   /** Values for the secrets file; empty if the user has yet to set one. */
   readonly kept: Record<string, string>;
+  /** For those of `kept` that are the value of a variable of the project: its name. */
+  readonly origins: Record<string, string>;
 }
 
 /** A service's settings without their secrets. */
@@ -109,7 +111,9 @@ const inPublicText =
 /** Stands for the secret with this number, while hostnames are replaced and a check is converted. */
 const token = /\u0003(\d+)\u0003/g;
 
-type Secret = { readonly name: string } & ({ readonly source: string } | { readonly value: string });
+type Secret = { readonly name: string } & (
+  { readonly source: string } | { readonly value: string; readonly origin?: string }
+);
 
 function secretsOf(
   service: Service,
@@ -117,7 +121,7 @@ function secretsOf(
 ): ServiceSecrets {
   const { project, environments, services, generated: passwords, report } = sources;
   const { values = {}, parts = {} } = environments.get(service.name) ?? {};
-  const own: SplitEnvironment = { env: {}, generated: {}, kept: {} };
+  const own: SplitEnvironment = { env: {}, generated: {}, kept: {}, origins: {} };
   const secrets: Secret[] = [];
   const hide = (secret: Secret): string => `\u0003${secrets.push(secret) - 1}\u0003`;
   const reportCommitted = (name: string): void =>
@@ -144,7 +148,7 @@ function secretsOf(
         return replaced.replace(/\u0003\d+\u0003|[^\u0002\u0003]+|^$/g, (value) =>
           value.startsWith("\u0003")
             ? value
-            : hide({ name: origin || name, value: withLabels(value, origin, services) }),
+            : hide({ name: origin || name, value: withLabels(value, origin, services), origin }),
         );
       })
       .join("");
@@ -159,6 +163,7 @@ function secretsOf(
     const isTaken = () => target[name] !== desired && [values, own.generated, own.kept].some((all) => name in all);
     for (let count = 2; isTaken(); count++) name = `${wanted}_${count}`;
     target[name] = desired;
+    if ("origin" in secret && secret.origin) own.origins[name] = secret.origin;
     return name;
   };
   const referencesOf = (text: string): SecretReference[] =>
@@ -181,6 +186,7 @@ function secretsOf(
     if (!/^[A-Za-z_]\w*$/.test(name)) return [[name, hide({ ...secret, name })] as const];
     if ("source" in secret) own.generated[name] = secret.source;
     else own.kept[name] = withLabels(value, name, services);
+    if ("origin" in secret && secret.origin) own.origins[name] = secret.origin;
     return [];
   });
   for (const [name, text] of texts) own.env[name] = expanded(withLabels(text, name, services));

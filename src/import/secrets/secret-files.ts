@@ -12,7 +12,7 @@ const contents = [
   /\b_(authToken|password)\s*=\s*[^\s$]/,
   /^\s*machine\s+\S+[^]*?\spassword\s+\S/m,
   /^\s*requirepass\s+\S/m,
-  /\b(identified\s+by|password)\s+'[^'$]/i,
+  /\b(identified\s+by\s+|password[ \t]+)'[^'$]/i,
   /<\w*(password|secret|token)\w*>[^<\s$]/i,
   /:\/\/[^:@/\s$]+:[^@/\s$]+@/,
 ];

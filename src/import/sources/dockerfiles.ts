@@ -9,19 +9,23 @@ import { builtStage } from "../images/dockerfile.ts";
 import { publishKey } from "../network/open-ports.ts";
 import { labelOf } from "../project/label-names.ts";
 import { filesIn } from "../project/project-files.ts";
+import { type Todo, todoList } from "../project/todos.ts";
+import { type KamalApp, readKamal } from "./kamal.ts";
 
 /**
  * Dockerfiles without a Compose file, as the Compose file that would build each and publish its port. Those with one context are named
  * by their files, as in `Dockerfile.api`.
  *
  * @param envFiles each service gets them, as with `docker run --env-file`
+ * @param stack its name selects Kamal's destination
  * @returns also the nearest directory that has all contexts
  * @throws if two would have the same name
  */
 export function composeOfDockerfiles(
   paths: readonly string[],
   envFiles: readonly string[],
-): { readonly compose: ComposeFile; readonly directory: string } {
+  stack: string,
+): { readonly compose: ComposeFile; readonly directory: string; readonly kamal?: KamalApp; readonly todos: Todo[] } {
   const all = paths.map((from) =>
     statSync(from).isDirectory()
       ? { from, context: resolve(from), dockerfile: "Dockerfile" }
@@ -44,17 +48,25 @@ export function composeOfDockerfiles(
   let directory = named[0]?.context ?? ".";
   while (named.some(({ context }) => pathFrom(directory, context).startsWith(".."))) directory = dirname(directory);
   const inside = (path: string) => (pathFrom(directory, path) || ".").replaceAll("$", "$$$$");
+  const { report, todos } = todoList();
+  const [only] = named.length === 1 ? named : [];
+  const kamal = only && readKamal(filesIn(directory), { stack, service: only.name }, report);
   const services = named.map(({ name, context, dockerfile }) => {
-    const build = { context: inside(context), ...(dockerfile !== "Dockerfile" && { dockerfile }) };
+    const build = { context: inside(context), ...kamal?.build, ...(dockerfile !== "Dockerfile" && { dockerfile }) };
     return [
       name,
-      { build, [publishKey]: "true", ...(envFiles.length > 0 && { env_file: envFiles.map(inside) }) },
+      { ...kamal?.keys, build, [publishKey]: "true", ...(envFiles.length > 0 && { env_file: envFiles.map(inside) }) },
     ] as const;
   });
   const file = resolve(named[0]?.context ?? ".", named[0]?.dockerfile ?? ".");
+  const content = { services: Object.fromEntries(services), ...(kamal && { secrets: kamal.secrets }) };
+  // Kamal's secrets are variables of the project, as `${NAME}` is in Compose.
+  const ofProject = kamal === undefined ? [] : envFiles.map((path) => pathFrom(directory, path));
   return {
-    compose: { file, content: { services: Object.fromEntries(services) }, resets: [], envFiles: [] },
+    compose: { file, content, resets: [], envFiles: ofProject },
     directory,
+    ...(kamal && { kamal }),
+    todos: todos(),
   };
 }
 

@@ -10,6 +10,8 @@ import type { Variables } from "../compose/variables.ts";
 import { manifestPaths, manifestsNextToCode } from "../manifests/manifest-paths.ts";
 import { labelOf } from "../project/label-names.ts";
 import { filesIn, type ProjectFiles } from "../project/project-files.ts";
+import type { Todo } from "../project/todos.ts";
+import type { KamalApp } from "./kamal.ts";
 import { composeOfDockerfiles } from "./dockerfiles.ts";
 import {
   candidatesIn,
@@ -32,6 +34,10 @@ export interface ComposeSource {
   readonly envFiles?: readonly string[];
   /** Says which files are read, and which are not, unless that is obvious. */
   readonly note?: string | undefined;
+  /** Set if Kamal's configuration was read with a Dockerfile. */
+  readonly kamal?: KamalApp;
+  /** What the files have, and `compose` lacks. @default nothing */
+  readonly todos?: readonly Todo[];
 }
 
 /** The source of a new stack; its paths are relative to the stack's file. */
@@ -129,10 +135,9 @@ function openDirectory(from: string, reading: Reading): Source {
       ...candidatesIn(path).filter(isComposeName),
       ...(paths === undefined ? ["the variants of the manifests"] : []),
     ];
-    return {
-      ...openDockerfiles([from], reading),
-      note: unread.length === 0 ? undefined : noteOf(["Dockerfile"], unread),
-    };
+    const source = openDockerfiles([from], reading);
+    const read = ["Dockerfile", ...(source.kamal?.paths ?? [])];
+    return { ...source, note: unread.length + read.length === 1 ? undefined : noteOf(read, unread) };
   }
   const paths = manifestsIn(path, from);
   if (paths !== undefined) return { kind: "manifests", name, paths: paths.map((file) => inside(file, reading)) };
@@ -165,12 +170,23 @@ function isManifest(path: string): boolean {
 }
 
 function openDockerfiles(paths: readonly string[], reading: Reading): ComposeSource {
-  const { compose, directory } = composeOfDockerfiles(paths, reading.envFiles ?? []);
+  const { compose, directory, ...ofKamal } = composeOfDockerfiles(
+    paths,
+    reading.envFiles ?? [],
+    reading.stack ?? "dev",
+  );
   const file = pathFrom(directory, compose.file);
   const [from, context] = [inside(compose.file, reading), inside(directory, reading)];
   const note =
     paths.length > 1 || from === "Dockerfile" ? undefined : `read ${from}, with the build context ${context}`;
-  return { kind: "compose", compose: { ...compose, file }, files: filesIn(directory, file), directory: context, note };
+  return {
+    kind: "compose",
+    compose: { ...compose, file },
+    files: filesIn(directory, file),
+    directory: context,
+    note,
+    ...ofKamal,
+  };
 }
 
 /** Paths in all files are relative to the first. @param defaults the env files without `--env-file` */

@@ -4,13 +4,14 @@ import { type BuildInputs, resolveContexts } from "../../../components/image/con
 import { ignoreRules } from "../../../components/image/ignore-rules.ts";
 import { readTextFile } from "../../config/text-file.ts";
 import { contextsOf } from "../../engine/images/image-job.ts";
-import { isMapping, list, mapOf, parseDockerIgnore, valueAt } from "../../plan/util/index.ts";
+import { isMapping, list, mapOf, valueAt } from "../../plan/util/index.ts";
 import { copiedEnvFiles, type WrittenBuild } from "../../program/env-in-context.ts";
 import { ignoreFileOf } from "../../program/state-in-context.ts";
 import { pathFrom } from "../../system/files.ts";
 import { runProcess } from "../../system/process.ts";
 import { builtStage } from "../images/dockerfile.ts";
 import { envFileNames } from "../images/mounted-code.ts";
+import { matches, namesFile } from "../images/named-files.ts";
 
 /** Appends lines to a file, with its own line endings. @returns a message, if there are any */
 function append(project: string, file: string, lines: readonly string[]): string[] {
@@ -112,7 +113,7 @@ export function keepEnvOutOfBuilds(project: string, images: unknown): string[] {
     )
     .map(
       (line) =>
-        `${line}, as untracked env files must not get into an image; if the app reads one, set its variables in env or secrets.env`,
+        `${line}, as untracked env files must not get into an image; if the app reads one, set its variables in env or secrets.env, and those for the build in its args`,
     );
 }
 
@@ -124,21 +125,6 @@ export function copiedHistories(project: string, images: unknown): string[] {
       : [],
   );
   return [...new Set(notes)];
-}
-
-/** A Dockerfile has the wildcards of a .dockerignore file. A pattern only counts as naming a hidden file if it has the dot itself. */
-const matches = (path: string, pattern: string): boolean =>
-  (!path.startsWith(".") || pattern.startsWith(".")) && parseDockerIgnore(pattern).ignores(path);
-
-/** Whether an instruction has the name of an env file, or a pattern for such files. */
-function namesFile(dockerfile: string, path: string): boolean {
-  const words = dockerfile
-    .replace(/^\s*#.*/gm, "")
-    .replace(/\$(\{[^}]*\}|\w+)/g, "*")
-    .split(/[\s"',;=[\]()]+/);
-  return words.some(
-    (word) => word.includes("env") && matches(posix.basename(path), posix.basename(word)) && !word.endsWith("/*"),
-  );
 }
 
 /** Whether a Dockerfile reads a path of its context. A `.env` that only comes with all files is mounted instead. */

@@ -6,8 +6,9 @@ import { suitsProduction } from "../../system/plain-settings.ts";
 import { envFilesOf } from "../compose/compose-environment.ts";
 import type { FilledContent } from "../compose/content.ts";
 import { readEnvFile } from "../compose/env-file.ts";
+import { isNamedFor } from "../compose/env-file-names.ts";
 import { mountsOf } from "../compose/mounts.ts";
-import { isPlain, isSecretName, isValueAt } from "../compose/private-values.ts";
+import { isPlain, isSecretName, isValueAt, withheldValue } from "../compose/private-values.ts";
 import { listIn } from "../compose/project-variables.ts";
 import { referencesIn, type Variables } from "../compose/variables.ts";
 import type { ComposeSource } from "../sources/sources.ts";
@@ -75,7 +76,7 @@ export function withoutLocalEnv(source: ComposeSource, input: UserInput, root: s
       if (defaulted.includes(name)) return `${name}=${quoted(defaultOf(name, project) ?? "")}`;
       // Such values would be written to the stack file, or would decide on its probes.
       const isRevealed = !project.isPrivate(name, value) || value.includes("*");
-      return isRevealed && !declared.includes(name) ? `${name}=unset-${name}` : "";
+      return isRevealed && !declared.includes(name) ? `${name}=${withheldValue(name)}` : "";
     }),
     shell: { ...Object.fromEntries(defaulted.map((name) => [name, ""])), ...shell },
     notes: [
@@ -89,7 +90,7 @@ export function withoutLocalEnv(source: ComposeSource, input: UserInput, root: s
       // A secret comes from these files if it changes with them.
       const other = attempt(() =>
         translateCompose(
-          withLines((name) => `${name}=other-${name}`, "#"),
+          withLines((name) => `${name}=${withheldValue(name, "other")}`, "#"),
           answered,
         ),
       );
@@ -119,13 +120,6 @@ export function missingValues(stack: string, withheld: readonly (readonly [key: 
 
 /** References are not expanded, so that a value which consists of them is not empty. */
 const valuesOf = (text = ""): Variables => readEnvFile(text.replaceAll("$", "%")).values;
-
-/** Such as `.env.production` or `envs/staging/web.env`. */
-function isNamedFor(stack: string, path: string): boolean {
-  const names = stack.startsWith("prod") ? [stack, "prod", "production"] : [stack];
-  const words = (text: string): string => `.${text.replace(/[/_-]/g, ".")}.`;
-  return names.some((name) => words(path).includes(words(name))) && !words(path).includes(".local.");
-}
 
 /** Whether a value says how the services fit together, as a port, an image's version or the name of a service does. */
 function isLayout(name: string, value: string, { written, variables, content }: FilledContent): boolean {

@@ -88,7 +88,7 @@ export async function writeStack(
   else writeFileSync(file, text, { flag: "wx" });
   const ofBuilds =
     created.length === 0 ? [] : [`created for the builds, to commit with the stack file: ${list(created)}`];
-  for (const line of [...notes, ...ofBuilds, ...ignored, ...saved]) say(line);
+  for (const line of [...(app.notes ?? []), ...notes, ...ofBuilds, ...ignored, ...saved]) say(line);
   return { sections, todos, cluster };
 }
 

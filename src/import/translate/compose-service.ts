@@ -1,7 +1,7 @@
-import { droppedEntrypoint, parseImage } from "../../plan/images/index.ts";
+import { databaseOf, droppedEntrypoint, parseImage } from "../../plan/images/index.ts";
 import { homeOf as homeOfMounts } from "../../plan/services/index.ts";
-import { withoutEmptyFields, withoutKeys } from "../../plan/util/index.ts";
-import { stringsOf, type TypedMap } from "../compose/compose-file.ts";
+import { mapValues, withoutEmptyFields, withoutKeys } from "../../plan/util/index.ts";
+import { stringsOf } from "../compose/compose-file.ts";
 import { mountsOf } from "../compose/mounts.ts";
 import { commandOf } from "../compose/services.ts";
 import { dockerfileOf, publicImage, readBuild } from "../images/builds.ts";
@@ -26,6 +26,8 @@ export interface TranslatedService {
   readonly keys: Readonly<Record<string, unknown>>;
   /** For the secrets file, by their keys in the stack's file. */
   readonly secrets: Readonly<Record<string, string>>;
+  /** By the same keys, the variable of the project that a secret is the value of. */
+  readonly origins: Readonly<Record<string, string>>;
 }
 
 const unset = { secure: "unset" };
@@ -45,9 +47,9 @@ export function translateService(service: Service, app: App): TranslatedService 
   const image = stringsOf(keys["image"])[0];
   const known = portsOf(publicImage(keys, app.files));
   const section = isJob ? "jobs" : "services";
-  const { volumes = {}, strings = {} } = app.storage.get(name) ?? {};
+  const { volumes = {} } = app.storage.get(name) ?? {};
   const own = app.secrets.services.get(name);
-  const { config, secrets: secretFiles } = mountedFilesOf(service, app);
+  const mounted = mountedFilesOf(service, app);
   const [entrypoint, written] = [own?.wordsOf("entrypoint"), own?.wordsOf("command")];
   // An empty entrypoint removes that of the image, which an empty command does not in Kubernetes.
   const [command, args] =
@@ -60,7 +62,7 @@ export function translateService(service: Service, app: App): TranslatedService 
   const ofPort = portVariable === undefined || port === undefined ? {} : { [portVariable]: String(port) };
   const env = {
     ...withoutKeys(
-      { ...ownDataDirectory(service), ...ofPort, ...homeOf(service, app) },
+      { ...ownDataDirectory(service), ...ofPort, ...homeOf(service, app), ...listenAddressOf(service) },
       ...Object.keys(own?.kept ?? {}),
     ),
     ...own?.env,
@@ -117,10 +119,10 @@ export function translateService(service: Service, app: App): TranslatedService 
     secrets: withoutEmptyFields({
       env: Object.fromEntries(Object.keys(kept).map((key) => [key, unset])),
       generated,
-      files: Object.fromEntries(Object.keys(secretFiles).map((path) => [path, unset])),
+      files: mapValues(mounted.secrets, (entry) => (typeof entry === "string" ? unset : entry)),
     }),
-    config,
-    volumes: { ...data.volumes, ...sharedMemoryOf(keys) },
+    config: mounted.config,
+    volumes: { ...data.volumes, ...(needsSharedMemory(service, app) && { shm: sharedMemory }) },
     writable: writableOf(service, app),
     tmp:
       Object.values(data.volumes).some(({ mountPath }) => /^\/tmp(\/|$)/.test(mountPath)) ||
@@ -143,7 +145,7 @@ export function translateService(service: Service, app: App): TranslatedService 
         mayNotListen: mayNotListen(service, served, app),
       },
       app.storage.get(name),
-      scriptVolumes({ config, secrets: secretFiles }, strings, {
+      scriptVolumes(mounted, {
         isRoot: built !== undefined && user === "root",
         program: commandOf(service)[0],
       }),
@@ -158,28 +160,41 @@ export function translateService(service: Service, app: App): TranslatedService 
     command !== undefined &&
     (shared.args ?? []).length === 0 &&
     droppedEntrypoint(dockerfileOf(keys, app.files), command, readBuild(keys)?.target) !== undefined;
+  const byKey = (variables: Readonly<Record<string, string>>, files: Readonly<Record<string, unknown>>) => {
+    const entries = [
+      ...Object.entries(variables).map(([key, value]) => [`env.${key}`, value] as const),
+      ...Object.entries(files).map(([path, text]) => [`files[${JSON.stringify(path)}]`, text] as const),
+    ];
+    return Object.fromEntries(
+      entries.flatMap(([key, value]) =>
+        typeof value === "string" ? [[`${section}.${label}.secrets.${key}`, value]] : [],
+      ),
+    );
+  };
   return {
     keys: {
       ...withoutEmptyFields({ image: first, ...served, ...rest }),
       ...(replacesEntrypoint && { args: [] }),
       ...(hasNoPort && { ports: [] }),
     },
-    secrets: {
-      ...Object.fromEntries(
-        Object.entries(kept).map(([key, value]) => [`${section}.${label}.secrets.env.${key}`, value]),
-      ),
-      ...Object.fromEntries(
-        Object.entries(secretFiles).map(([path, text]) => [
-          `${section}.${label}.secrets.files[${JSON.stringify(path)}]`,
-          text,
-        ]),
-      ),
-    },
+    secrets: byKey(kept, mounted.secrets),
+    origins: byKey(own?.origins ?? {}, mounted.origins),
   };
 }
 
-function sharedMemoryOf(keys: TypedMap): Record<string, object> {
-  return keys["shm_size"] === undefined ? {} : { shm: { mountPath: "/dev/shm", emptyDir: { medium: "Memory" } } };
+const sharedMemory = { mountPath: "/dev/shm", emptyDir: { medium: "Memory" } };
+
+/** PostgreSQL's parallel queries and index builds need more than the runtime's 64 MiB. */
+const needsSharedMemory = ({ name, keys }: Service, { files, jobs, ports }: App): boolean =>
+  keys["shm_size"] !== undefined ||
+  (databaseOf(publicImage(keys, files) ?? "")?.engine === "postgres" && !jobs.has(name) && ports.has(name));
+
+/** The standalone server of Next.js listens only at HOSTNAME, which is the pod's name: `open` and the checks of `up` would not reach it. */
+function listenAddressOf({ image }: Service): { readonly HOSTNAME?: string } {
+  const isStandalone = image?.built?.copies.some(({ sources }) =>
+    sources.some((path) => path.includes(".next/standalone")),
+  );
+  return isStandalone === true && !("HOSTNAME" in variablesOf(image?.config.Env)) ? { HOSTNAME: "0.0.0.0" } : {};
 }
 
 /** HOME of a process that runs as another user than its image says. */

@@ -15,16 +15,24 @@ import {
   publicImage,
   readBuild,
 } from "../images/builds.ts";
-import type { Service } from "../images/built-image.ts";
+import { isOwnCode, type Service } from "../images/built-image.ts";
 import { builtStage, stagesOf } from "../images/dockerfile.ts";
 import { isForPrograms } from "../images/known-images.ts";
+import { isWebServer } from "../images/mounted-code.ts";
 import { publishKey } from "../network/open-ports.ts";
 import { exists } from "../project/project-files.ts";
+import { type KamalApp, kamalFile } from "../sources/kamal.ts";
+import { addVolume } from "../volumes/skipped-mounts.ts";
 import type { App } from "./app.ts";
 
 /** What hints are made of. They only add comments, so a wrong one cannot change the stack. */
-type Hinted = Pick<App, "project" | "services" | "environments" | "ports" | "files" | "report"> & {
+type Hinted = Pick<App, "project" | "services" | "environments" | "ports" | "files" | "jobs" | "storage" | "report"> & {
   readonly hasChosenStage: (service: string) => boolean;
+  /** The hostnames of the stack itself. */
+  readonly hostnames: readonly string[];
+  /** Images that only this machine's Docker has. */
+  readonly localImages: ReadonlySet<string>;
+  readonly kamal: KamalApp | undefined;
 };
 
 export function reportHints(app: Hinted): void {
@@ -34,7 +42,17 @@ export function reportHints(app: Hinted): void {
       undefined,
       "no service builds the Dockerfile, so its code does not run; add one to the Compose file with build: .",
     );
+  for (const path of deploymentFiles.filter(
+    (name) => exists(name, files) && !(name === kamalFile && app.kamal !== undefined),
+  ))
+    report(undefined, "{} is not read; add the volumes, variables and processes that only it has", path);
   for (const service of services) {
+    reportFiles(service, app);
+    if (!isBuilt(service.keys) && app.localImages.has(publicImage(service.keys, files) ?? ""))
+      report(
+        service.name,
+        "only Docker on this machine has its image, so the cluster cannot pull it; push it to a registry, and write that name as image, or build it from a Dockerfile: docs/apps/builds.md",
+      );
     reportAddresses(service, app);
     reportExample(service, app);
     reportBuild(service, app);
@@ -48,21 +66,41 @@ export function reportHints(app: Hinted): void {
   }
 }
 
+/** Those of Kamal, Fly.io and Render. */
+const deploymentFiles = [kamalFile, "fly.toml", "render.yaml"];
+
+/** No file says whether code keeps data on its disk. Mounted code has a comment of its own. */
+function reportFiles(service: Service, { files, jobs, storage, report }: Hinted): void {
+  const { name, keys, image } = service;
+  const mayWrite = isOwnCode(service, files) && !isWebServer(service, files) && keys["read_only"] !== "true";
+  const hasVolume = Object.keys(storage.get(name)?.volumes ?? {}).length > 0;
+  if (mayWrite && !hasVolume && !jobs.has(name) && image?.built?.code === undefined)
+    report(name, `the files that it writes are lost with its pod, at each release; ${addVolume}`);
+}
+
 const ofMachine = /^(localhost|127\.0\.0\.1|(host|gateway)\.docker\.internal|172\.17\.0\.1)$/;
 const resolvable = /^([\w-]+\.)+[a-z]{2,}$|^\d+(\.\d+){3}$/;
 /** `postgres://shop@db.example.org`, `kafka.example.org:9092`, and SQL Server's `db.example.org,1433`. */
 const address = /(?:(?<![\w+])([\w+]+):\/\/(?:[^\s,]*@)?|(?<![\w.@/-]))([\w.-]+)(?:[:,](\d{2,5})(?![\w.@]))?/gi;
-const hostVariable = /(?<=\w)(HOST(NAME)?|SERVER)$/;
+const hostVariable = /(?<=\w)(HOST(NAME)?|SERVER|(?<=SMTP_)ADDRESS)$/;
 
 /** Addresses in values that lead elsewhere in a pod. A database may share an env file with its clients, but does not use them. */
-function reportAddresses({ name, keys }: Service, { services, environments, ports, files, report }: Hinted): void {
+function reportAddresses({ name, keys }: Service, app: Hinted): void {
+  const { services, environments, ports, files, hostnames, report } = app;
   if (isForPrograms(publicImage(keys, files))) return;
   const values = { ...argumentsOf(keys), ...environments.get(name)?.values };
-  const own = services.flatMap(({ hosts, label }) => [...hosts, label]).map((host) => host.toLowerCase());
+  const own = [...services.flatMap(({ hosts, label }) => [...hosts, label]), ...hostnames].map((host) =>
+    host.toLowerCase(),
+  );
   for (const [variable, value] of Object.entries(values))
     for (const [, scheme, host = "", written] of value.matchAll(address)) {
       const isHost = host === value && hostVariable.test(variable) && !/ALLOWED|TRUSTED|VIRTUAL/.test(variable);
-      if ((!isHost && (scheme ?? written) === undefined) || own.includes(host.toLowerCase())) continue;
+      if (own.includes(host.toLowerCase())) continue;
+      if (app.kamal?.hostnames.includes(host) === true) {
+        report(name, "{} has the hostname of Kamal's proxy; write that of this stack", variable);
+        continue;
+      }
+      if (!isHost && (scheme ?? written) === undefined) continue;
       const port = Number(isHost ? values[variable.replace(hostVariable, "PORT")] : written) || undefined;
       const isOwnPort = ports.get(name)?.some(({ number }) => number === port) === true;
       if (ofMachine.test(host) && !isOwnPort)

@@ -10,6 +10,7 @@ import { userNumber } from "../images/image-facts.ts";
 import { isForPrograms, portsOf } from "../images/known-images.ts";
 import { publicImageFacts } from "../images/public-images.ts";
 import type { GraphSources } from "../network/call-graph.ts";
+import { podSecurityAdvice } from "../project/pod-security-advice.ts";
 import type { Report } from "../project/todos.ts";
 import type { Storage } from "../volumes/compose-volumes.ts";
 import { ownFieldsOf } from "./kernel.ts";
@@ -48,7 +49,10 @@ export function userOfService(
     return as(user ?? byDefault);
   }
   if (facts?.hasSudo === true && facts.user !== "root")
-    report(name, "sudo does not work in a pod; if it starts with sudo: user: root and podSecurity: baseline");
+    report(
+      name,
+      `sudo does not work in a pod; if it starts with sudo: user: root and ${podSecurityAdvice("baseline", service.label)}`,
+    );
   if (facts?.user !== undefined && facts.user !== "root")
     return as(isSame(facts.user, known) && !jobs.has(name) ? byDefault : facts.user);
   if (known !== undefined) return as(byDefault);

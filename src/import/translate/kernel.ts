@@ -4,23 +4,23 @@ import { pairsOf, stringsOf, type Typed, type TypedMap } from "../compose/compos
 import { secondsOf } from "../compose/durations.ts";
 import type { Service } from "../images/built-image.ts";
 import { publicImageFacts } from "../images/public-images.ts";
+import { podSecurityAdvice } from "../project/pod-security-advice.ts";
 import type { Report } from "../project/todos.ts";
 import type { Storage } from "../volumes/compose-volumes.ts";
 
 /** Keys for settings that always apply here, or that only a developer's machine needs. */
 const needless = new Set(
-  "annotations attach cap_drop cgroup_parent container_name depends_on develop dns_search expose external_links hostname init labels logging mem_swappiness memswap_limit networks platform ports profiles pull_policy restart".split(
+  "annotations attach cap_drop cgroup_parent container_name depends_on develop dns_search expose external_links hostname labels logging mem_swappiness memswap_limit networks platform ports profiles pull_policy restart".split(
     " ",
   ),
 );
 const carried = new Set(
-  "build cap_add command configs cpus deploy entrypoint env_file environment extra_hosts healthcheck image links mem_limit mem_reservation read_only scale secrets shm_size stdin_open stop_grace_period tmpfs tty user volumes working_dir".split(
+  "build cap_add command configs cpus deploy entrypoint env_file environment extra_hosts healthcheck image init links mem_limit mem_reservation read_only scale secrets shm_size stdin_open stop_grace_period tmpfs tty user volumes working_dir".split(
     " ",
   ),
 );
-const onHost = "podSecurity: privileged";
 /** Settings that are denied by default, each with the Kubernetes field that enables it. */
-const privileged: Readonly<Record<string, string>> = {
+const deniedSettings = (onHost: string): Readonly<Record<string, string>> => ({
   privileged: `container: { securityContext: { privileged: true } } and ${onHost}`,
   pid: `pod: { hostPID: true } and ${onHost}`,
   ipc: `pod: { hostIPC: true } and ${onHost}`,
@@ -32,7 +32,7 @@ const privileged: Readonly<Record<string, string>> = {
   ulimits: "the node's container runtime sets them for all pods",
   runtime: "pod: { runtimeClassName: ... }",
   pids_limit: "podPidsLimit of the node's kubelet",
-};
+});
 
 interface Traits {
   readonly isSelfAddressed?: boolean;
@@ -65,6 +65,8 @@ export function ownFieldsOf(
         (Object.keys(volumes).length === 0 ? undefined : hostnameOf(label, keys)) ??
         (isSelfAddressed === true ? label : undefined),
       hostAliases: hosts,
+      // The pod's first process then reaps zombies, and signals reach the app as with Docker's init.
+      shareProcessNamespace: keys["init"] === "true" ? true : undefined,
       initContainers,
       volumes: podVolumes,
     }),
@@ -92,9 +94,10 @@ const isImplied = (key: string, value: Typed) =>
   key === "security_opt" && stringsOf(value).every((option) => /^no-new-privileges(:true)?$/.test(option));
 
 /** Reports every key that has no equivalent in a stack file. */
-export function reportDropped({ name, keys, image }: Service, report: Report): void {
+export function reportDropped({ name, label, keys, image }: Service, report: Report): void {
+  const onHost = podSecurityAdvice("privileged", label);
   for (const [key, value] of Object.entries(keys)) {
-    const way = privileged[key];
+    const way = deniedSettings(onHost)[key];
     if (value === null || value === "false" || key.startsWith("x-") || isImplied(key, value)) continue;
     if (key === "network_mode") {
       const [mode = ""] = stringsOf(value);

@@ -1,4 +1,4 @@
-import { mapValues, stringsIn, valueAt } from "../../plan/util/index.ts";
+import { mapValues, present, secretIn, stringsIn, valueAt } from "../../plan/util/index.ts";
 import { isTypedMap, stringsOf, type Typed } from "../compose/compose-file.ts";
 import { fromStack } from "../compose/compose-paths.ts";
 import { type FilledContent, keysIn } from "../compose/content.ts";
@@ -9,43 +9,69 @@ import type { ProjectFiles } from "../project/project-files.ts";
 import { isSecretFile } from "../secrets/secret-files.ts";
 import type { App } from "./app.ts";
 
+type FileEntry = string | { readonly file: string };
+
 interface MountedFiles {
   /** Files without secrets, in the format of `config`. */
-  readonly config: Readonly<Record<string, string | { readonly file: string }>>;
-  /** Contents of secret files. */
-  readonly secrets: Readonly<Record<string, string>>;
+  readonly config: Readonly<Record<string, FileEntry>>;
+  /** Secret files: their contents, unless Git has them. */
+  readonly secrets: Readonly<Record<string, FileEntry>>;
+  /** For the secret files that are the value of a variable: its name. */
+  readonly origins: Readonly<Record<string, string>>;
+  /** The contents of all files. */
+  readonly texts: Readonly<Record<string, string>>;
 }
 
-/** All files of a service, by the paths at which they are mounted. */
+/** All files of a service, by the paths at which they are mounted. One that Git tracks stays the source, so that its edits are deployed. */
 export function mountedFilesOf(service: Service, app: App): MountedFiles {
+  const { files, report } = app;
   const { config = {}, strings = {} } = app.storage.get(service.name) ?? {};
-  const mounted = Object.entries(config).map(([path, { file, isTracked }]): [string, MountedFile] => [
-    path,
-    { file, text: strings[path] ?? "", isPrivate: !isTracked },
-  ]);
+  const mounted = mapValues(config, ({ file, source }, path): MountedFile => ({
+    file,
+    source,
+    text: strings[path] ?? "",
+    isPrivate: files.isTracked(source) === false,
+  }));
   // The routes have the labels of other services.
   const labels = (service.routed ?? []).map(({ name }) => keysIn(app.project.marked, name)["labels"]);
   const routes = mapValues(routeFiles(service, app.ports), ({ text }): MountedFile => ({
     text,
     isPrivate: hasPrivate(labels),
   }));
-  const areSecret = Map.groupBy(
-    [...mounted, ...Object.entries({ ...filesOf(service, "configs", app), ...routes })],
-    ([path, { file = path, text, isPrivate }]) => isPrivate || isSecretFile(file, text) || isSecretFile(path, text),
-  );
-  const secrets = [...Object.entries(filesOf(service, "secrets", app)), ...(areSecret.get(true) ?? [])];
+  const declared = filesOf(service, "secrets", app);
+  const all = { ...declared, ...mounted, ...filesOf(service, "configs", app), ...routes };
+  const placed = Object.entries(all).map(([path, { file, source, text, isPrivate }]) => {
+    const looksSecret = path in declared || isSecretFile(file ?? path, text) || isSecretFile(path, text);
+    if (file === undefined || source === undefined || files.isTracked(source) !== true) {
+      const isSecret = isPrivate || looksSecret;
+      return { path, isSecret, entry: isSecret || file === undefined ? text : { file } };
+    }
+    if (looksSecret) report(service.name, committedSecret, file);
+    // The policy refuses a key in a ConfigMap, and a local edit may have filled in a real password.
+    const isCertain = path in declared || isSecretFile(file, "") || secretIn(text) !== undefined;
+    return { path, isSecret: isCertain || (looksSecret && files.committed(source) !== text.trim()), entry: { file } };
+  });
+  const entries = (isSecret: boolean): Record<string, FileEntry> =>
+    Object.fromEntries(placed.flatMap((item) => (item.isSecret === isSecret ? [[item.path, item.entry]] : [])));
   return {
-    config: Object.fromEntries(
-      (areSecret.get(false) ?? []).map(([path, { file, text }]) => [path, file === undefined ? text : { file }]),
-    ),
-    secrets: Object.fromEntries(secrets.map(([path, { text }]) => [path, text])),
+    config: entries(false),
+    secrets: entries(true),
+    origins: present(mapValues(all, ({ variable }) => variable)) as Record<string, string>,
+    texts: mapValues(all, ({ text }) => text),
   };
 }
+
+const committedSecret =
+  "{} is committed, and may have a password or a key; if so, replace that, write only { secure: unset } for the file in secrets.files, and run npx quorum secret set";
 
 interface MountedFile {
   readonly text: string;
   /** Its path from the stack file, if it is a file of the project. */
   readonly file?: string;
+  /** The same from the Compose file. */
+  readonly source?: string;
+  /** The variable whose value it is. */
+  readonly variable?: string | undefined;
   /** Whether Git does not have its content. */
   readonly isPrivate: boolean;
 }
@@ -57,19 +83,15 @@ const hasPrivate = (marked: unknown): boolean =>
  * Entries of `pod.volumes` that set the modes of mounted files: scripts are executable. The images of databases read their initial scripts into their own shell
  * unless they are executable, so those only count as the service's `program`.
  *
- * @param strings contents of the files that `config` only names
  * @param isRoot whether built code starts as root: as in Docker, the users that it switches to can then read its secret files
  */
 export function scriptVolumes(
-  { config, secrets }: MountedFiles,
-  strings: Readonly<Record<string, string>>,
+  { config, secrets, texts }: MountedFiles,
   { isRoot, program }: { readonly isRoot: boolean; readonly program: string | undefined },
 ): object[] {
   const hasScript = (files: MountedFiles["config"]) =>
-    Object.entries(files).some(
-      ([path, file]) =>
-        (typeof file === "string" ? file : (strings[path] ?? "")).startsWith("#!") &&
-        (path === program || !path.includes("-initdb.d/")),
+    Object.keys(files).some(
+      (path) => texts[path]?.startsWith("#!") === true && (path === program || !path.includes("-initdb.d/")),
     );
   const mode = (hasScript(secrets) ? 0o555 : 0o444) & (isRoot ? 0o777 : 0o770);
   const isDefault = mode === 0o440 || Object.keys(secrets).length === 0;
@@ -88,7 +110,7 @@ function filesOf(
   const { content, variables, marked } = project;
   const used = Array.isArray(keys[kind]) ? (keys[kind] as Typed[]) : [];
   return Object.fromEntries(
-    used.flatMap((item) => {
+    used.flatMap((item): [string, MountedFile][] => {
       const source = isTypedMap(item) ? stringsOf(item["source"])[0] : stringsOf(item)[0];
       const all = content[kind];
       const declared = isTypedMap(all) && source !== undefined ? all[source] : undefined;
@@ -105,11 +127,13 @@ function filesOf(
         return [];
       }
       if (file !== undefined)
-        return [[path, { text, file: fromStack(directory, file), isPrivate: files.isTracked(file) === false }]];
+        return [
+          [path, { text, file: fromStack(directory, file), source: file, isPrivate: files.isTracked(file) === false }],
+        ];
       const [variable] = stringsOf(isTypedMap(declared) ? declared["environment"] : undefined);
       const isPrivate =
         variable === undefined ? hasPrivate(valueAt(marked, [kind, source])) : project.isPrivate(variable, text);
-      return [[path, { text, isPrivate }]];
+      return [[path, { text, variable, isPrivate }]];
     }),
   );
 }

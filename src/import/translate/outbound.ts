@@ -17,7 +17,7 @@ const installs =
  * policy is mandatory, the exception is left to the user.
  */
 export function outboundOf(service: Service, { project, files, stack, report }: App): object[] {
-  const { name, keys } = service;
+  const { label, keys } = service;
   const isInternal = (network: string) => valueAt(project.content, ["networks", network, "internal"]) === "true";
   const networks = networksOf(keys);
   if ((networks.length > 0 && networks.every(isInternal)) || keys["network_mode"] === "none") return [];
@@ -29,8 +29,9 @@ export function outboundOf(service: Service, { project, files, stack, report }: 
   const { outbound = [] } = publicImageFacts(image);
   if (outbound.length === 0 && !isForPrograms(image))
     report(
-      name,
-      `unlike in Docker, it cannot connect to the internet; if it needs to: outbound: [{ subnet: ${subnet}, port: 443 }]`,
+      undefined,
+      `unlike in Docker, {} cannot connect to the internet; add to each that needs to: outbound: [{ subnet: ${subnet}, port: 443, reason: it calls other sites }]`,
+      label,
     );
   return outbound.map((written) => {
     const [port, protocol] = String(written).split("/");

@@ -1,5 +1,5 @@
 import { nameInTable } from "../../plan/images/index.ts";
-import { withoutEmptyFields } from "../../plan/util/index.ts";
+import { mapOf, withoutEmptyFields } from "../../plan/util/index.ts";
 import { isTypedMap } from "../compose/compose-file.ts";
 import type { Port } from "../compose/ports.ts";
 import { commandOf, replicasOf } from "../compose/services.ts";
@@ -11,6 +11,7 @@ import { isDatabasePort, isForPrograms, portsOf } from "../images/known-images.t
 import { publicImageFacts } from "../images/public-images.ts";
 import { debuggerPorts, publishKey } from "../network/open-ports.ts";
 import type { ProjectFiles } from "../project/project-files.ts";
+import { servingKeys } from "../sources/kamal.ts";
 import type { App } from "./app.ts";
 import { type Health, healthOf, probeTarget } from "./health.ts";
 
@@ -64,6 +65,7 @@ export function servedOf(service: Service, app: App): Record<string, unknown> {
       port !== undefined && port !== main
         ? { ...probeTarget(probes), port }
         : (probes ?? (found?.isUncertain === true ? false : publicImageFacts(image).probes)),
+    ...mapOf(keys[servingKeys]),
   };
 }
 

@@ -2,6 +2,7 @@ import { join } from "node:path/posix";
 import { mapValues, parseJson, withoutEmptyFields } from "../../plan/util/index.ts";
 import { envFilesOf, environmentOf } from "../compose/compose-environment.ts";
 import { isTypedMap, stringsOf, type Typed, type TypedMap } from "../compose/compose-file.ts";
+import { fromStack } from "../compose/compose-paths.ts";
 import { filledContent, type FilledContent, reportVariables } from "../compose/content.ts";
 import { type Mount, mountsOf } from "../compose/mounts.ts";
 import { type ComposeService, servicesNamed, waitingFor } from "../compose/services.ts";
@@ -14,15 +15,18 @@ import {
   withDockerfileName,
   withoutRemoteBuild,
 } from "../images/builds.ts";
-import { imageOfService, isOwnCode, type Service } from "../images/built-image.ts";
+import { withBuildVariables } from "../images/build-variables.ts";
+import { imageOfService, isOwnCode, isSameImage, type Service } from "../images/built-image.ts";
 import type { ImageFacts } from "../images/image-facts.ts";
 import { buildForCode, codeKeysOf, isDataOf, withMountedCode } from "../images/mounted-code.ts";
 import { calledIn, callGraph, withOpened, withoutClients } from "../network/call-graph.ts";
 import { portsOfAll } from "../network/open-ports.ts";
+import { type TlsProxy, tlsProxiesOf } from "../network/tls-proxies.ts";
 import { withoutDockerProvider } from "../network/traefik.ts";
 import { exists, type ProjectFiles } from "../project/project-files.ts";
 import { type Report, type Todo, todoList } from "../project/todos.ts";
 import { unsetPasswords } from "../secrets/database-passwords.ts";
+import { envFileVariablesOf } from "../secrets/env-file-variables.ts";
 import { planSecrets } from "../secrets/plan-secrets.ts";
 import { withoutPrivateStructure } from "../secrets/private-structure.ts";
 import { isSecretFile } from "../secrets/secret-files.ts";
@@ -67,6 +71,12 @@ export interface UserInput {
   readonly dockerVolumes?: ReadonlySet<string>;
   /** Whether the nodes can pull images that are built for the stack. @default false */
   readonly hasRegistry?: boolean;
+  /** Whether the stack takes no values of development. @default false */
+  readonly servesOthers?: boolean;
+  /** The hostnames of the stack itself. @default none */
+  readonly hostnames?: readonly string[];
+  /** Images that the cluster cannot pull, as only this machine's Docker has them. @default none */
+  readonly localImages?: ReadonlySet<string>;
   /** The memory that the servers have for one service. @default unknown */
   readonly roomMiB?: number | undefined;
 }
@@ -84,17 +94,22 @@ export interface Translation {
   readonly created: Variables;
   /** Paths from there that must not get into an image along with code. */
   readonly private: readonly string[];
+  /** What the user is told, and need not decide. @default nothing */
+  readonly notes?: readonly string[];
+  /** Services that expect to end TLS themselves. @default none */
+  readonly tlsProxies?: Readonly<Record<string, TlsProxy>>;
   /** Services whose port is unknown. */
   readonly open: { readonly ports: readonly string[] };
 }
 
 /** The chosen services of a project, each with what is known of its image. */
 export function servicesOf(
-  { compose, files, directory }: ComposeSource,
+  { compose, files, directory, kamal }: ComposeSource,
   input: UserInput,
   report: Report = () => undefined,
 ): { readonly project: FilledContent; readonly services: Service[] } {
-  const { shell = {}, profiles = [], plain = [], stages = {}, images } = input;
+  const { shell = {}, profiles = [], stages = {}, images, stack = "dev", servesOthers = false } = input;
+  const plain = [...(input.plain ?? []), ...(kamal?.plain ?? [])];
   const given = filledContent(compose, files, { shell, profiles, plain });
   const names = input.services ?? given.enabled;
   const generated = unsetPasswords(names, given, files);
@@ -112,10 +127,15 @@ export function servicesOf(
       report,
     );
     const target = valueOf(stages, service.name);
-    const keys = withDockerfileName(
+    const stated = withDockerfileName(
       withArguments(target === undefined ? own : withBuild(own, { target: target || null }), variables),
       files,
     );
+    const users = all.filter((other) => other === service || isSameImage(other.keys, service.keys));
+    const sources = { project, files, users, stack, servesOthers };
+    // Services with one build get one comment.
+    const isFirst = users.find(({ name }) => names.includes(name)) === service;
+    const keys = withBuildVariables({ ...service, keys: stated }, { ...sources, report: isFirst ? report : () => {} });
     return withMountedCode({ ...service, keys, image: imageOfService(keys, files, images) }, files);
   };
   const services = all
@@ -147,7 +167,14 @@ export function translateCompose(source: ComposeSource, input: UserInput = {}): 
   const { project, services: stated } = servicesOf(source, input, report);
   const { content, variables } = project;
   const names = stated.map(({ name }) => name);
-  reportVariables(names, project, report);
+  for (const { service, text } of source.todos ?? []) report(service, text);
+  reportVariables(names, project, report, (name) => {
+    const file = valueOf(source.kamal?.secretFiles ?? {}, name);
+    return (
+      file &&
+      `set it with: npx quorum secret set ${name} --stack ${input.stack ?? "STACK"} < ${fromStack(directory, file)}`
+    );
+  });
   const jobs = new Set([...names.filter((name) => waitingFor(name, stated).length > 0), ...(input.jobs ?? [])]);
   const routed = withoutDockerProvider(stated, report);
   const storage = storageOf(routed, {
@@ -216,7 +243,13 @@ export function translateCompose(source: ComposeSource, input: UserInput = {}): 
   const committable = withoutPrivateStructure(project, report);
   const translated = services.map((service) => ({ service, ...translateService(service, app) }));
   reportLostConnections(app, input.withoutPort ?? []);
-  reportHints({ ...app, hasChosenStage: (name) => Object.hasOwn(input.stages ?? {}, name) });
+  reportHints({
+    ...app,
+    hasChosenStage: (name) => Object.hasOwn(input.stages ?? {}, name),
+    hostnames: input.hostnames ?? [],
+    localImages: input.localImages ?? new Set(),
+    kamal: source.kamal,
+  });
   const sectionOf = (isJob: boolean) =>
     Object.fromEntries(
       translated.flatMap(({ service: { name, label }, keys }) =>
@@ -229,7 +262,10 @@ export function translateCompose(source: ComposeSource, input: UserInput = {}): 
     images: withoutEmptyFields({ builds: mapValues(built.builds, (keys, label) => committable(keys, nameOf(label))) }),
     services: sectionOf(false),
     jobs: sectionOf(true),
-    security: withoutEmptyFields({ generatedSecrets: secrets.generatedSecrets }),
+    security: withoutEmptyFields({
+      generatedSecrets: secrets.generatedSecrets,
+      envFileVariables: envFileVariablesOf(translated),
+    }),
   });
   const created = mapValues(built.created, (text, file) => committable(text, nameOf(file.replace(/\..*/, ""))));
   const values = [built.secrets, ...translated.map((item) => item.secrets)].flatMap((all) => Object.entries(all));
@@ -242,6 +278,7 @@ export function translateCompose(source: ComposeSource, input: UserInput = {}): 
     ),
     created,
     private: privatePaths(services, content, files),
+    tlsProxies: tlsProxiesOf(services, named, graph),
     open: { ports: names.filter((name) => !ports.has(name) && !jobs.has(name)) },
   });
 }

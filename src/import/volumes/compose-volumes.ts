@@ -28,8 +28,8 @@ export interface Storage {
   readonly nested: readonly object[];
   /** They fill new volumes. */
   readonly initContainers: readonly object[];
-  /** Files of the project, by the path at which they are mounted. */
-  readonly config: Readonly<Record<string, { readonly file: string; readonly isTracked: boolean }>>;
+  /** Files of the project, by the path at which they are mounted: from the stack file, and from the Compose file. */
+  readonly config: Readonly<Record<string, { readonly file: string; readonly source: string }>>;
   /** Contents of these files, by the same paths. */
   readonly strings: Readonly<Record<string, string>>;
   readonly existing: readonly ExistingData[];
@@ -71,10 +71,7 @@ export function storageOf(services: readonly Service[], context: VolumeContext):
       const { name } = service;
       const own = placed[index] ?? [];
       const config = Object.fromEntries(
-        own.map(([file, source]) => [
-          source,
-          { file: fromStack(directory, file), isTracked: files.isTracked(file) !== false },
-        ]),
+        own.map(([source, path]) => [path, { file: fromStack(directory, source), source }]),
       );
       const strings = Object.fromEntries(own.map(([file, source]) => [source, files.text(file) ?? ""]));
       const volumes = Object.fromEntries(claims.flatMap((claim) => volumesOf(claim, name)));

@@ -8,6 +8,7 @@ import { copiedTo, type Service } from "../images/built-image.ts";
 import { dataOf } from "../images/known-images.ts";
 import { hasSources } from "../images/mounted-code.ts";
 import { publicImageFacts } from "../images/public-images.ts";
+import { podSecurityAdvice } from "../project/pod-security-advice.ts";
 import { isEmpty, type ProjectFiles } from "../project/project-files.ts";
 import type { VolumeContext } from "./compose-claims.ts";
 import { canCopy } from "./image-files.ts";
@@ -21,8 +22,8 @@ const everywhere = /^\/dev\/(null|zero|u?random)$/;
 const ofHost =
   /^\/($|(proc|sys|dev|boot|run|var\/run|lib\/modules|var\/lib\/docker)(\/|$)|(etc|var\/log|etc\/(machine-id|hostname|os-release|hosts|passwd|group))$)/;
 
-const notKept =
-  "what the app writes to {} is lost with its pod, unlike in Compose; for uploads or SQLite, add: volumes: { data: { mountPath: DIRECTORY, storageGiB: 10 } }";
+export const addVolume = "for uploads or SQLite, add: volumes: { data: { mountPath: DIRECTORY, storageGiB: 10 } }";
+const notKept = `what the app writes to {} is lost with its pod, unlike in Compose; ${addVolume}`;
 
 /** Volumes that the image of a service declares. If its configuration could not be read, the data directory of a known image. */
 export function volumesOfImage({ keys, image: facts }: Service, files: ProjectFiles): readonly string[] {
@@ -75,7 +76,7 @@ export function isSkipped(
   }
   if (ofHost.test(source))
     return skip(
-      "the host's {} is not mounted; if it is needed: a volume with hostPath, and podSecurity: privileged",
+      `the host's {} is not mounted; if it is needed: a volume with hostPath, and ${podSecurityAdvice("privileged", service.label)}`,
       source,
     );
   if (!hasWriter(source) && isEmpty(source, files) && !source.startsWith("/") && !isFileName(target))

@@ -6,7 +6,7 @@ import { isOurs, plainHome } from "../../engine/inventory/stack-home.ts";
 import { isForbidden, ApiError } from "../../engine/kubernetes/kubectl.ts";
 import { expectSuccess } from "../../engine/pulumi-cli/pulumi-stack.ts";
 import { workspace } from "../../engine/stack-file/load-stack.ts";
-import { list } from "../../plan/util/index.ts";
+import { list, mapOf, mapValues, valueAt } from "../../plan/util/index.ts";
 import { runProcess } from "../../system/process.ts";
 import { rememberSecrets } from "../../system/secret-values.ts";
 import { planControlPlane } from "../../plan/control-plane/index.ts";
@@ -123,7 +123,9 @@ async function readNewValues(run: Run<SetArguments>, name: string): Promise<NewV
       );
     return [{ ...secret, value: await readValue(secret.key) }];
   };
-  const values = files.length > 0 ? await readEnvValues(run, files, secrets) : await read();
+  const variables = mapOf(valueAt(stack.sections(), [`${sectionPrefix}:security`, "envFileVariables"]));
+  const values =
+    files.length > 0 ? await readEnvValues(run, files, secrets, mapValues(variables, String)) : await read();
   rememberSecrets(values.map(({ value }) => value));
   // A value that its key does not accept would stop every colleague's deployment.
   const config = withValues(stack, new Map(values.map(({ key, value }) => [key, value]))).config({

@@ -100,14 +100,22 @@ async function readInput(key: string): Promise<string> {
   return text.replace(/^([^\r\n]*)\r?\n$/, "$1");
 }
 
-/** The values that env files have for a stack's secrets. @throws with lines that cannot be read, by their number or name */
+/**
+ * The values that env files have for a stack's secrets.
+ *
+ * @param variables `quorum:security.envFileVariables`
+ * @throws with lines that cannot be read, by their number or name
+ */
 export async function readEnvValues(
   { log }: Pick<Run, "log">,
   files: readonly string[],
   secrets: readonly SecretKey[],
+  variables: Readonly<Record<string, string>> = {},
 ): Promise<NewValue[]> {
   const found = new Map<string, NewValue>();
-  const isDeclared = ({ name }: Statement): boolean => keysNamed(name, secrets).length > 0;
+  const takersOf = (name: string): SecretKey[] =>
+    Object.entries(variables).flatMap(([own, variable]) => (variable === name ? keysNamed(own, secrets) : []));
+  const isDeclared = ({ name }: Statement): boolean => keysNamed(name, secrets).length + takersOf(name).length > 0;
   for (const path of files) {
     const file = basename(path);
     if (statSync(path).isDirectory()) throw new Error(`--env-file is ${path}, which is a directory; use a file`);
@@ -134,10 +142,18 @@ export async function readEnvValues(
       const value = values[name] ?? "";
       if (value === "") throw new Error(`${name} in ${file} is empty; set it, or delete the line`);
       // A line with a whole key gives that secret a value of its own.
-      const named = keysNamed(name, secrets).filter(({ key }) => key === name || !Object.hasOwn(values, key));
+      const named = keysNamed(name, secrets).filter(
+        ({ key }) => key === name || !(Object.hasOwn(values, key) || Object.hasOwn(values, variables[key] ?? "")),
+      );
       if (named.length > 1)
         log(`${name} is the name of several secrets, which all get its value: ${list(named.map(({ key }) => key))}`);
-      for (const secret of named) found.set(secret.key, { ...secret, value });
+      // Two databases have their passwords under one name, so only a line with the whole key overrides the variable of such a secret.
+      const isStated = (secret: SecretKey): boolean =>
+        Object.keys(values).some(
+          (other) => other === secret.key || (!(secret.key in variables) && keysNamed(other, [secret]).length > 0),
+        );
+      const takers = takersOf(name).filter((secret) => !isStated(secret));
+      for (const secret of [...named, ...takers]) found.set(secret.key, { ...secret, value });
     }
     const skipped = statements
       .filter((each) => !isDeclared(each))

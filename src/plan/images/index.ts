@@ -22,3 +22,4 @@ export { fullName, type ImageName, parseImage, zeroDigest } from "./parse-image.
 export { postgresData, postgresHome, postgresRequirements } from "./postgres-data.ts";
 export { startsWithHost, hasDigest, isTrusted, repositoryOf, trustedReferences } from "./trusted-images.ts";
 export { listeningPorts } from "./listening-ports.ts";
+export { isPublicVariable, usableArguments } from "./public-variables.ts";

@@ -1,75 +1,21 @@
 import { Resolver } from "node:dns/promises";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { parse } from "yaml";
 import { mapOf, mapValues, valueAt } from "../../../src/plan/util/index.ts";
 import { operatorKinds } from "../../support/fake-api/client.ts";
-import { fakeProgram } from "../../support/fake-program.ts";
-import { FakeRegistry } from "../../support/fake-registry.ts";
-import { installedCopy } from "../../support/installed-copy.ts";
 import { fakeKubectl } from "../../support/fake-api/cluster.ts";
 import { fakeSsh } from "../../support/served-programs.ts";
 import type { Response, StoredObject } from "../../support/stored-cluster.ts";
-import { temporaryWorkspace } from "../../support/temporary-files.ts";
-
-const runInClone = installedCopy();
-const registry = await FakeRegistry.start();
-afterAll(() => registry.stop());
-
-// This server is no proxy, so no public registry is asked.
-const offline = { HTTPS_PROXY: `http://${registry.host}`, https_proxy: `http://${registry.host}` };
-/** A project that has a stack dev already. Its package leads to the copy whose command runs. */
-const project = {
-  "node_modules/quorum/package.json": '{ "exports": { "./stack": "./stack.mjs" } }',
-  "node_modules/quorum/stack.mjs": 'export const { deploy } = requireQuorum("src/program/deploy.ts");',
-  "quorum.mjs": 'import { deploy } from "quorum/stack";\nexport default await deploy();',
-  "Pulumi.yaml": "name: shop\nruntime: nodejs\nmain: quorum.mjs\nconfig: { quorum:owner: shop-1 }\n",
-  "Pulumi.dev.yaml": {},
-};
-const app = {
-  Dockerfile: 'FROM node:24\nUSER 1000\nCMD ["node", "web.js"]\n',
-  "compose.yaml": `services:
-  web: { build: ., ports: ["8080:3000"], environment: { PGHOST: db } }
-  worker: { build: ., command: node worker.js, environment: { PGHOST: db } }
-  db: { image: "postgres:18", environment: { POSTGRES_PASSWORD: example }, volumes: ["data:/var/lib/postgresql"] }
-volumes: { data: {} }
-`,
-};
-const description = (size = "2 4007000 41100000"): Response => ({
-  code: 0,
-  text: `quorum-operation\nsize ${size}\nmachine x86_64\naddress 203.0.113.11\nkey ssh-ed25519 AAAAC3NzaC1lZDI1NTE5\n`,
-});
-
-async function create(
-  described: Response,
-  files: Record<string, string | Record<string, unknown>> = app,
-  hasChart = true,
-) {
-  const scripts = await fakeSsh((_, script) => {
-    if (script === "") return { code: 0, text: "user debian\nhostname 203.0.113.11\nport 22\n" };
-    return script.includes("uname -m") ? described : undefined;
-  });
-  const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "cert-manager" } };
-  fakeProgram("helm", `cat >/dev/null; echo '${JSON.stringify(object)}'`);
-  const { root: module } = temporaryWorkspace({
-    "deploy/charts/cert-manager/Chart.yaml": "name: cert-manager\nversion: 1.0.0\n",
-  });
-  fakeProgram("go", `echo '${JSON.stringify({ Dir: module })}'`);
-  if (!hasChart) for (const name of ["helm", "go"]) fakeProgram(name, "exit 1");
-  fakeProgram("docker", "exit 1");
-  const run = await runInClone(
-    `init prod --host debian@203.0.113.11 --domain shop.example.com${".env" in files ? " --env-file .env" : ""}`,
-    { ...project, ...files },
-    offline,
-  );
-  return { ...run, scripts, file: join(run.root, "Pulumi.prod.yaml") };
-}
+import { app, create, description, offline, registry, runInClone } from "./on-server.ts";
 
 test("a Compose app and one server become a stack file", async () => {
   const { code, text, file, scripts } = await create(description());
   expect(readFileSync(file, "utf8")).toMatchInlineSnapshot(`
     "# yaml-language-server: $schema=./node_modules/quorum/stack.schema.json
+    # TODO: unlike in Docker, web, worker cannot connect to the internet;
+    #   add to each that needs to: outbound: [{ subnet: 0.0.0.0/0, port: 443, reason: it calls other sites }]
     config:
       quorum:edition: 6
       quorum:controlPlane:
@@ -96,8 +42,8 @@ test("a Compose app and one server become a stack file", async () => {
         builds: { web: { context: "." } }
         digests: allowed
       quorum:services:
-        # TODO: unlike in Docker, it cannot connect to the internet;
-        #   if it needs to: outbound: [{ subnet: 0.0.0.0/0, port: 443 }]
+        # TODO: the files that it writes are lost with its pod, at each release;
+        #   for uploads or SQLite, add: volumes: { data: { mountPath: DIRECTORY, storageGiB: 10 } }
         web:
           image: web
           port: 3000
@@ -106,10 +52,10 @@ test("a Compose app and one server become a stack file", async () => {
           resources: { requests: { memory: 128Mi }, limits: { memory: 1536Mi } }
           calls: [db]
           ingress: { hostname: shop.example.com, tls: { issuer: letsencrypt } }
-        # TODO: unlike in Docker, it cannot connect to the internet;
-        #   if it needs to: outbound: [{ subnet: 0.0.0.0/0, port: 443 }]
         # TODO: no port is known; if it listens: set port, and expose or the calls of its clients;
         #   if it runs once and ends: move it to quorum:jobs
+        # TODO: the files that it writes are lost with its pod, at each release;
+        #   for uploads or SQLite, add: volumes: { data: { mountPath: DIRECTORY, storageGiB: 10 } }
         worker:
           image: web
           args: [node, worker.js]
@@ -122,7 +68,9 @@ test("a Compose app and one server become a stack file", async () => {
         db:
           image: postgres:18
           secrets: { env: { POSTGRES_PASSWORD: { secure: unset } } }
-          volumes: { data: { mountPath: /var/lib/postgresql, storageGiB: 10 } }
+          volumes:
+            data: { mountPath: /var/lib/postgresql, storageGiB: 10 }
+            shm: { mountPath: /dev/shm, emptyDir: { medium: Memory } }
       quorum:monitoring:
         alertmanager: { unattended: true }
         loki: { enabled: false }
@@ -141,7 +89,7 @@ test("a Compose app and one server become a stack file", async () => {
         exceptions:
           - { rule: pinned-images, object: Deployment apps/db, reason: the app was imported like this }
           - { rule: backups, object: quorum:controlPlane.etcd.backup, reason: backups are not set up yet }
-          - { rule: backups, object: quorum:services.db.volumes, reason: backups are not set up yet }
+          - { rule: backups, object: quorum:services.*.volumes, reason: backups are not set up yet }
     "
   `);
   expect(text).toMatch(/^create the DNS record: shop.example.com A 203.0.113.11\n[^]*1\. backups.*\n.*2\. a receiver/m);
@@ -254,7 +202,7 @@ test("the file deploys before its DNS record exists, and a colleague works from 
 test("without cert-manager's chart, the rest of the stack is still checked", async () => {
   const large = app["compose.yaml"].replace("worker: {", "worker: { mem_reservation: 6g, mem_limit: 6g,");
   const { text, file } = await create(description(), { ...app, "compose.yaml": large }, false);
-  expect(readFileSync(file, "utf8")).toContain("{ rule: backups, object: quorum:services.db.volumes,");
+  expect(readFileSync(file, "utf8")).toContain("{ rule: backups, object: quorum:services.*.volumes,");
   expect(readFileSync(file, "utf8")).not.toContain('"*"');
   expect(text).toContain("checked without its charts");
   expect(text).toContain("the size of stack prod");

@@ -1,9 +1,9 @@
+# TODO: unlike in Docker, wordpress cannot connect to the internet;
+#   add to each that needs to: outbound: [{ subnet: 0.0.0.0/0, port: 443, reason: it calls other sites }]
 config:
   quorum:services:
     # TODO: WORDPRESS_TABLE_PREFIX is not set, so it is skipped, as in Compose; write a plain setting in env;
     #   for a password or a key, write only { secure: unset } in secrets.env, and run npx quorum secret set
-    # TODO: unlike in Docker, it cannot connect to the internet;
-    #   if it needs to: outbound: [{ subnet: 0.0.0.0/0, port: 443 }]
     wordpress:
       image: wordpress:6-apache
       expose: { port: 8000 }

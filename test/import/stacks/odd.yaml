@@ -1,23 +1,25 @@
+# TODO: unlike in Docker, agent, dns, relay, queue cannot connect to the internet;
+#   add to each that needs to: outbound: [{ subnet: 0.0.0.0/0, port: 443, reason: it calls other sites }]
 config:
   quorum:services:
     # TODO: Kubernetes has no Docker socket; use a version of this program for Kubernetes
     # TODO: privileged is skipped;
-    #   if it needs it: container: { securityContext: { privileged: true } } and podSecurity: privileged
-    # TODO: pid is skipped; if it needs it: pod: { hostPID: true } and podSecurity: privileged
-    # TODO: unlike in Docker, it cannot connect to the internet;
-    #   if it needs to: outbound: [{ subnet: 0.0.0.0/0, port: 443 }]
+    #   if it needs it: container: { securityContext: { privileged: true } } and podSecurity: privileged;
+    #   in production, also add to quorum:policy.exceptions: { rule: restricted-security, object: "* */agent", reason: it had this right in Compose }
+    # TODO: pid is skipped; if it needs it: pod: { hostPID: true } and podSecurity: privileged;
+    #   in production, also add to quorum:policy.exceptions: { rule: restricted-security, object: "* */agent", reason: it had this right in Compose }
     # TODO: no port is known; if it listens: set port, and expose or the calls of its clients;
     #   if it runs once and ends: move it to quorum:jobs
     agent: { image: portainer/agent:2.33 }
     # TODO: the ID of the user coredns is only known in the image;
     #   set user to that of: docker run --rm --entrypoint id IMAGE coredns
     # TODO: it is not on the host network;
-    #   if it needs that: pod: { hostNetwork: true } and podSecurity: privileged
+    #   if it needs that: pod: { hostNetwork: true } and podSecurity: privileged;
+    #   in production, also add to quorum:policy.exceptions: { rule: restricted-security, object: "* */dns", reason: it had this right in Compose }
     # TODO: sysctls is skipped; if it needs it: pod: { securityContext: { sysctls: [...] } }
     # TODO: NET_ADMIN is skipped;
-    #   if it needs it: container: { securityContext: { capabilities: { add: [NET_ADMIN] } } } and podSecurity: privileged
-    # TODO: unlike in Docker, it cannot connect to the internet;
-    #   if it needs to: outbound: [{ subnet: 0.0.0.0/0, port: 443 }]
+    #   if it needs it: container: { securityContext: { capabilities: { add: [NET_ADMIN] } } } and podSecurity: privileged;
+    #   in production, also add to quorum:policy.exceptions: { rule: restricted-security, object: "* */dns", reason: it had this right in Compose }
     dns:
       image: coredns/coredns:1.13
       port: 53
@@ -31,8 +33,6 @@ config:
     # TODO: the value of QUEUE, UPSTREAM is committed, so it is no secret;
     #   replace a placeholder with: npx quorum secret set
     # TODO: ulimits is skipped; if it needs it: the node's container runtime sets them for all pods
-    # TODO: unlike in Docker, it cannot connect to the internet;
-    #   if it needs to: outbound: [{ subnet: 0.0.0.0/0, port: 443 }]
     relay:
       image: "example/relay:"
       port: 30000
@@ -46,8 +46,6 @@ config:
       after: [queue]
       calls: [queue]
       pod: { hostAliases: [{ ip: 192.0.2.7, hostnames: [old.example.com] }] }
-    # TODO: unlike in Docker, it cannot connect to the internet;
-    #   if it needs to: outbound: [{ subnet: 0.0.0.0/0, port: 443 }]
     queue:
       image: example/queue@sha256:0123456789012345678901234567890123456789012345678901234567890123
       port: 5672

@@ -1,8 +1,8 @@
+# TODO: unlike in Docker, proxy cannot connect to the internet;
+#   add to each that needs to: outbound: [{ subnet: 0.0.0.0/0, port: 443, reason: it calls other sites }]
 config:
   quorum:images: { builds: { web: { context: ".", args: { NODE_VERSION: "24" }, target: production } } }
   quorum:services:
-    # TODO: unlike in Docker, it cannot connect to the internet;
-    #   if it needs to: outbound: [{ subnet: 0.0.0.0/0, port: 443 }]
     proxy:
       image: nginx:1.29-alpine
       servicePort: 80
@@ -41,6 +41,8 @@ config:
       outbound:
         - { subnet: 0.0.0.0/0, port: 80, reason: as in Docker }
         - { subnet: 0.0.0.0/0, port: 443, reason: as in Docker }
+    # TODO: the files that it writes are lost with its pod, at each release;
+    #   for uploads or SQLite, add: volumes: { data: { mountPath: DIRECTORY, storageGiB: 10 } }
     worker:
       image: web
       replicas: 2
@@ -60,7 +62,9 @@ config:
       env: { POSTGRES_USER: shop }
       secrets: { env: { POSTGRES_PASSWORD: { secure: unset } } }
       config: { /docker-entrypoint-initdb.d/1.sql: { file: initdb/1.sql } }
-      volumes: { data: { mountPath: /var/lib/postgresql, storageGiB: 10 } }
+      volumes:
+        data: { mountPath: /var/lib/postgresql, storageGiB: 10 }
+        shm: { mountPath: /dev/shm, emptyDir: { medium: Memory } }
     cache: { image: redis:8, args: [redis-server, --maxmemory, 200mb, --save, ""] }
   quorum:jobs:
     migrate:
@@ -75,3 +79,4 @@ config:
       outbound:
         - { subnet: 0.0.0.0/0, port: 80, reason: as in Docker }
         - { subnet: 0.0.0.0/0, port: 443, reason: as in Docker }
+  quorum:security: { envFileVariables: { POSTGRES_PASSWORD: DB_PASSWORD } }
