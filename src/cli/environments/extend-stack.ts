@@ -30,7 +30,7 @@ import { readRecord } from "../../config/record-file.ts";
  * @throws if it is a stack file that the project does not have, or comes with options for an app
  */
 export function extendedStack(options: Options): string | undefined {
-  const { sources = [], profiles, service = [], "build-stage": stages = [], "env-file": envFiles = [] } = options;
+  const { sources = [], profiles, service = [], "build-stage": stages = [] } = options;
   const stacks = stackNames(workspace.root);
   const [name] = sources.flatMap((path) => {
     const ofFile = /^Pulumi\.(.+)\.yaml$/.exec(basename(path))?.[1];
@@ -39,9 +39,9 @@ export function extendedStack(options: Options): string | undefined {
     const fix = stacks.length === 0 ? "create the first from an app's files" : `use ${list(stacks, "or")}`;
     throw new Error(`--from is ${path}, but that is no stack of this project; ${fix}`);
   });
-  if (name !== undefined && [sources, profiles, service, stages, envFiles, options.plain ?? []].flat().length > 1)
+  if (name !== undefined && [sources, profiles, service, stages, options.plain ?? []].flat().length > 1)
     throw new Error(
-      `--from names the stack ${name}, which has the whole app; remove any other --from, --service, --build-stage, --profile, --env-file and --plain`,
+      `--from names the stack ${name}, which has the whole app; remove any other --from, --service, --build-stage, --profile and --plain`,
     );
   return name;
 }
@@ -65,7 +65,8 @@ export async function extendStack(
       ? { ...given, offer: await findOffer(given) }
       : { ...given, serversMiB: given.login && (await readServersMiB(extended)) };
   const neighbors = stacksOn(cluster);
-  const asked: Extension = { stack, cluster, first, neighbors, domains: parseDomains(options.domain ?? []) };
+  const domains = parseDomains(options.domain ?? []);
+  const asked: Extension = { stack, cluster, first, neighbors, domains, envFiles: options["env-file"] ?? [] };
   // A mistake in the options is reported before any login.
   ownSettings(asked);
   const extension = { ...asked, cluster: await withTakenNamespaces(stack, cluster, neighbors), say: printLine };

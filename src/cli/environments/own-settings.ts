@@ -23,6 +23,7 @@ import { usesClusterRegistry } from "../../plan/images/index.ts";
 import type { Domain } from "../../import/stack/domains.ts";
 import { tenantSections } from "../../import/stack/tenant-sections.ts";
 import { loweredLimits } from "./memory-limits.ts";
+import { ownVariables } from "./own-variables.ts";
 
 type Sections = Readonly<Record<string, unknown>>;
 
@@ -35,6 +36,8 @@ export interface Extension {
   readonly neighbors: readonly Config[];
   /** The values of `--domain`. @default the hostnames are derived from those of the first stack */
   readonly domains?: readonly Domain[];
+  /** The values of `--env-file`. @default none */
+  readonly envFiles?: readonly string[];
   /** Tells the user of a name that was taken. @default silent */
   readonly say?: (line: string) => void;
 }
@@ -93,6 +96,8 @@ export function ownSettings(extension: Extension): OwnSettings {
   setImages(draft, extension);
   setNamespaces(draft, extension);
   const hostnames = setHostnames(draft, extension);
+  for (const [path, value] of ownVariables(draft.sections, renamedHosts(inherited, draft), extension))
+    draft.set(path, value);
   setPorts(draft, extension);
   const roomMiB = serviceMemoryMiB(cluster.serversMiB ?? [], !isProduction(stack));
   const limits = roomMiB === undefined ? [] : loweredLimits(first.config, inherited, roomMiB);
@@ -228,6 +233,20 @@ function setHostnames(draft: Draft, extension: Extension): string[] {
     return hostname;
   });
   return [...new Set([...given, ...hostnames])];
+}
+
+/** The hostnames of the first stack, each with the one that takes its place. */
+function renamedHosts(inherited: Sections, draft: Draft): Map<string, string> {
+  const written = stringsIn(inherited).filter(({ path }) => hostnameKey.test(path.join(".")));
+  return new Map(
+    written.flatMap(({ path, text }) => {
+      const own = stringsIn(draft.sections).filter((item) => hostnameKey.test(item.path.join(".")));
+      const replacement = [path.length, 3]
+        .flatMap((length) => own.filter((item) => item.path.slice(0, length).join() === path.slice(0, length).join()))
+        .at(0);
+      return replacement === undefined || replacement.text === text ? [] : [[text, replacement.text] as const];
+    }),
+  );
 }
 
 /** Replaces the hostnames of the services that get a value of `--domain`. @returns these values */

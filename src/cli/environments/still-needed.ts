@@ -6,9 +6,11 @@ import type { Config } from "../../config/parse.ts";
 import { evaluateRender } from "../../engine/session/enforce-policy.ts";
 import type { Stack } from "../../engine/stack-file/load-stack.ts";
 import { isToolContext } from "../../local/tool-clusters.ts";
-import { list, stringsIn } from "../../plan/util/index.ts";
+import { isPublicVariable } from "../../plan/images/index.ts";
+import { list } from "../../plan/util/index.ts";
 import { secretsOf } from "../../operations/records/secret-keys.ts";
 import { type Extension, type OwnSettings, placeholderRegistry, silenceOf } from "./own-settings.ts";
+import { variablesIn } from "./own-variables.ts";
 
 /** Further names in a line are only counted. */
 const shown = 3;
@@ -86,18 +88,15 @@ function ruleLine(found: readonly Violation[], stack: string): string {
   return `${found.some(({ level }) => level === "mandatory") ? "policy" : "advisory"}: ${first}${more}`;
 }
 
-/** The variables and build arguments with a host that is no service of the stack, such as a managed database or a public URL. */
+/** The variables and build arguments with a host that is no service of the stack, such as a managed database or a public URL, and those that a build writes into its pages. */
 function inheritedAddresses(config: Config, first: Config): string[] {
   const valuesOf = ({ services, jobs, images }: Config): [string, string][] =>
-    stringsIn({ services, jobs, images }).flatMap(({ path, text }) =>
-      /^((services|jobs)\.[^.]+\.env|images\.builds\.[^.]+\.args)\./.test(path.join("."))
-        ? [[path.join("."), text]]
-        : [],
-    );
+    variablesIn({ services, jobs, images }).map(([path, text]) => [path.join("."), text]);
   const before = new Map(valuesOf(first));
   return valuesOf(config).flatMap(([key, text]) => {
     const host = /:\/\/(?:[^/@]*@)?([^/:?]+)/.exec(text)?.[1] ?? (/HOST|DOMAIN|BUCKET/i.test(key) ? text : "");
     const isOutside = /^localhost|\./.test(host) && host !== "0.0.0.0";
-    return before.get(key) === text && (isOutside || /BUCKET/i.test(key)) ? [key] : [];
+    const isInPages = key.startsWith("images.") && isPublicVariable(key.replace(/.*\./, ""));
+    return before.get(key) === text && (isOutside || isInPages || /BUCKET/i.test(key)) ? [key] : [];
   });
 }

@@ -158,7 +158,7 @@ export const optionTable = {
     type: "string",
     multiple: true,
     value: "FILE",
-    help: "variables for the Compose file (default: .env), or for a Dockerfile's container",
+    help: "variables for the Compose file (default: .env), a Dockerfile, or a stack that extends another",
   },
   plain: {
     type: "string",

@@ -85,6 +85,30 @@ describe("new --from STACK", { timeout: 120_000 }, () => {
     expect(prod).not.toMatch(/localhost:5000|namespace: (apps|monitoring)\b|kind: ClusterRole/);
   });
 
+  test("gives a build and a service their own values: those of --env-file, and the new hostname", async () => {
+    const args = { VITE_SITE: "https://dev.example.com/a", VITE_THEME: "dark", VITE_MAP: "outdoors" };
+    const env = { ALLOWED_HOSTS: "dev.example.com,api.dev.example.com", SENDER: "shop@dev.example.com" };
+    const first = {
+      ...dev,
+      images: { ...dev.images, builds: { web: { context: ".", args } } },
+      ingress: { controller: "traefik" },
+      services: { web: { image: "web", port: 3000, env, ingress: { hostname: "dev.example.com" } } },
+    };
+    const line = "new staging --from dev --context eks --env-file a.env";
+    const run = (text: string) => quorum(line, { ...app, "Pulumi.dev.yaml": first, "a.env": text });
+    const { text, root } = await run("VITE_THEME=light\nAPI_KEY=value-of-staging\n");
+    const { config } = parse(readFileSync(join(root, "Pulumi.staging.yaml"), "utf8"));
+    expect(config["quorum:images"].builds.web.args).toEqual({
+      VITE_SITE: "https://staging.example.com/a",
+      VITE_THEME: "light",
+    });
+    expect(config["quorum:services"].web.env).toEqual({ ALLOWED_HOSTS: "staging.example.com,api.dev.example.com" });
+    expect(text).toContain("dev has the same in images.builds.web.args.VITE_MAP;");
+    const refused = await run("VITE_SITE=https://a:hunter22@example.com\n");
+    expect(refused.text).toMatch(/^(?![^]*hunter22)[^]*VITE_SITE of --env-file looks like a secret/);
+    expect([refused.code, existsSync(join(refused.root, "Pulumi.staging.yaml"))]).toEqual([1, false]);
+  });
+
   test.each([
     [
       "--from Pulumi.dev.yaml",
@@ -96,7 +120,7 @@ describe("new --from STACK", { timeout: 120_000 }, () => {
     ],
     [
       "--from dev --from Dockerfile --context eks",
-      "remove any other --from, --service, --build-stage, --profile, --env-file and --plain",
+      "remove any other --from, --service, --build-stage, --profile and --plain",
     ],
     [
       "--from dev --context eks --registry https://x/",
