@@ -514,7 +514,16 @@ describe("odd-etcd", () => {
 
 describe("backups", () => {
   const etcdBackup = { schedule: "17 * * * *", timeZone: "Etc/UTC", encrypted: true };
+  it("lets one host with backups of its volumes do without one of etcd", () => {
+    expect(findings("backups", [], { etcdBackup: undefined, hasOneHost: true, volumeBackup: etcdBackup })).toEqual([]);
+  });
+
   it.each<[string, Partial<PolicyFacts>, RegExp]>([
+    [
+      "one host without any backup",
+      { etcdBackup: undefined, hasOneHost: true, volumeBackup: undefined },
+      /etcd\.backup is missing/,
+    ],
     ["no etcd backup", { etcdBackup: undefined }, /etcd\.backup is missing.*; set a store/],
     ["unencrypted archives", { etcdBackup: { ...etcdBackup, encrypted: false } }, /recipients is empty/],
     ["no restore drill", { restoreDrill: false }, /drill\.enabled is false/],

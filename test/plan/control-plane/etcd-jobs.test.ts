@@ -111,17 +111,9 @@ describe("etcd backup and maintenance", () => {
 });
 
 describe("warnings", () => {
-  it.each([
-    [
-      "no backup",
-      cared({ maintenance: etcdJobs.maintenance }),
-      true,
-      /backup is not set: if etcd is lost, the whole cluster is lost/,
-    ],
-    ["no restore drill", cared({ ...etcdJobs, drill: { ...etcdJobs.drill, enabled: false } }), true, /drill is off/],
-    ["no monitoring of its metrics", cared(), false, /is not monitored/],
-  ])("report %s", (_, controlPlane, watched, text) => {
-    expect(etcdJobWarnings(controlPlane, watched)).toEqual([expect.stringMatching(text)]);
+  it("report a backup whose metrics nothing monitors, and leave a missing one to the policy", () => {
+    expect(etcdJobWarnings(cared(), false)).toEqual([expect.stringMatching(/is not monitored/)]);
+    expect(etcdJobWarnings(cared({ maintenance: etcdJobs.maintenance }), true)).toEqual([]);
   });
 
   it("are empty if everything is configured, on local hosts and on an existing cluster", () => {
