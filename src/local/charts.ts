@@ -35,7 +35,7 @@ export function certManagerModuleChart(): Promise<string> {
  */
 async function moduleCharts(part: ToolchainPartName, path: string, project: string, advice: string): Promise<string> {
   if (findProgram("go") === undefined)
-    throw new Error(`${project}'s charts are in its Go module, which needs Go 1.26; install it, or ${advice}`);
+    throw new Error(`${project}'s charts are in its Go module, which needs Go 1.27; install it, or ${advice}`);
   const response = await tryRun(goProgram(), ["mod", "download", "-json", parts[part].module], {
     cwd: partDirectory(part),
   });

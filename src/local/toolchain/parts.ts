@@ -176,7 +176,6 @@ export const parts = {
   },
   "metrics-server": {
     module: "sigs.k8s.io/metrics-server",
-    held: "0.9.1 requires Go 1.26.10, which is not available everywhere yet",
     binaries: { "metrics-server": "sigs.k8s.io/metrics-server/cmd/metrics-server" },
     versionFlags: (version) => `-X k8s.io/client-go/pkg/version.gitVersion=${version}`,
     patches: [
@@ -256,7 +255,6 @@ export const parts = {
   },
   traefik: {
     module: "github.com/traefik/traefik/v3",
-    held: "3.8 requires Go 1.27",
     binaries: { traefik: "github.com/traefik/traefik/v3/cmd/traefik" },
     versionFlags: (version) => `-X github.com/traefik/traefik/v3/pkg/version.Version=${version.slice(1)}`,
     // The release without ACME DNS challenges, as no module proxy serves the libraries of several providers, and without the AWS ECS
@@ -346,7 +344,6 @@ export const parts = {
   // Only for tests of GitOps.
   "kustomize-controller": {
     module: "github.com/fluxcd/kustomize-controller",
-    held: "1.10 requires Go 1.27",
     binaries: { "kustomize-controller": "github.com/fluxcd/kustomize-controller" },
   },
   // Only for tests of docs/apps/cloudnative-pg.md.
@@ -438,7 +435,6 @@ export const parts = {
   // Only for the test of a cluster that has its own Prometheus.
   "prometheus-operator": {
     module: "github.com/prometheus-operator/prometheus-operator",
-    held: "0.95 requires Go 1.26.10, which is not available everywhere yet",
     binaries: {
       operator: "github.com/prometheus-operator/prometheus-operator/cmd/operator",
       "prometheus-config-reloader": "github.com/prometheus-operator/prometheus-operator/cmd/prometheus-config-reloader",

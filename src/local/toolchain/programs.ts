@@ -146,7 +146,7 @@ async function createPart(name: ToolchainPartName, work: string, log: Log): Prom
   assertMayCompile(`${name} ${partVersion(name)}`, missing);
   if (findProgram("go") === undefined)
     throw new Error(
-      `${name} ${partVersion(name)} can neither be downloaded (${missing}) nor built, as go was not found; install Go 1.26 or newer from go.dev`,
+      `${name} ${partVersion(name)} can neither be downloaded (${missing}) nor built, as go was not found; install Go 1.27 or newer from go.dev`,
     );
   await buildPart(name, work, log);
   return true;

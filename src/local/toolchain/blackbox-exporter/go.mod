@@ -1,6 +1,6 @@
 module quorum.dev/toolchain/blackbox-exporter
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/prometheus/blackbox_exporter
 

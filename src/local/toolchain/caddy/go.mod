@@ -1,6 +1,6 @@
 module quorum.dev/toolchain/caddy
 
-go 1.26.0
+go 1.27.0
 
 require github.com/caddyserver/caddy/v2 v2.11.9
 

@@ -1,7 +1,7 @@
 // Below the release's path, as the webhook is one of its internal packages.
 module github.com/cert-manager/cert-manager/quorum
 
-go 1.26.4
+go 1.27.0
 
 require (
 	github.com/cert-manager/cert-manager v1.21.3

@@ -1,6 +1,6 @@
 module quorum.dev/toolchain/cyclonus
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/mattfenwick/cyclonus/cmd/cyclonus
 

@@ -1,6 +1,6 @@
 module quorum.dev/toolchain/istio
 
-go 1.26.0
+go 1.27.0
 
 tool (
 	istio.io/istio/cni/cmd/install-cni

@@ -1,6 +1,6 @@
 module quorum.dev/toolchain/kube-network-policies
 
-go 1.26.4
+go 1.27.0
 
 tool sigs.k8s.io/kube-network-policies/cmd
 

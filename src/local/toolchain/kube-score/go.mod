@@ -1,6 +1,6 @@
 module quorum.dev/toolchain/kube-score
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/zegl/kube-score/cmd/kube-score
 

@@ -1,6 +1,6 @@
 module quorum.dev/toolchain/metrics-server
 
-go 1.26.4
+go 1.27.0
 
 tool sigs.k8s.io/metrics-server/cmd/metrics-server
 

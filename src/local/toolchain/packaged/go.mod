@@ -1,6 +1,6 @@
 module quorum.dev/toolchain/packaged
 
-go 1.24.0
+go 1.27.0
 
 // The newest releases that conda-forge has: see local/choose-release.ts.
 require (

@@ -1,6 +1,6 @@
 module quorum.dev/toolchain/pebble
 
-go 1.26.4
+go 1.27.0
 
 tool (
 	github.com/letsencrypt/pebble/v2/cmd/pebble

@@ -1,6 +1,6 @@
 module quorum.dev/toolchain/postgres-exporter
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/prometheus-community/postgres_exporter/cmd/postgres_exporter
 

@@ -1,6 +1,6 @@
 module quorum.dev/toolchain/pulumi-kubernetes
 
-go 1.26.6
+go 1.27.0
 
 tool github.com/pulumi/pulumi-kubernetes/provider/v4/cmd/pulumi-resource-kubernetes
 
