@@ -10,6 +10,8 @@ updates:
       # The newest versions that @pulumi/pulumi supports.
       - { dependency-name: google-protobuf, update-types: ["version-update:semver-major"] }
       - { dependency-name: typescript, update-types: ["version-update:semver-major"] }
+      # They follow the Node that runs the code.
+      - { dependency-name: "@types/node", update-types: ["version-update:semver-major"] }
       # Published by mistake, and deprecated.
       - { dependency-name: "@pulumi/command", versions: [4.5.0] }
   - package-ecosystem: github-actions

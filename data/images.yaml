@@ -23,6 +23,7 @@ metrics-server: { image: registry.k8s.io/metrics-server/metrics-server, tag: v0.
 local-path-provisioner:
   { image: docker.io/rancher/local-path-provisioner, tag: v0.0.37, recipe: local-path-provisioner }
 busybox: { image: docker.io/library/busybox, tag: 1.37.0, recipe: busybox, recipeTag: 1.35.0 }
+# Another tag repeats the one-off jobs with `call`, and changes the base of builds with `FROM ${BASE}`.
 node: { image: docker.io/library/node, tag: 24.21.0-bookworm-slim, recipe: node }
 # Dumps need 0.17 or newer. The recipe takes conda-forge's package.
 restic: { image: docker.io/restic/restic, tag: 0.19.1, recipe: restic, recipeTag: 0.18.1 }

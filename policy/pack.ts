@@ -1,4 +1,3 @@
-import "../components/node-20.ts";
 import { type Policies, PolicyPack, type ReportViolation } from "@pulumi/policy";
 import * as pulumi from "@pulumi/pulumi";
 import { join } from "node:path";

@@ -26,14 +26,14 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24.21.0
+          node-version: 26.15.1
           package-manager-cache: false
       - name: Install the dependencies
         run: npm ci --no-audit --no-fund
       - name: Install the Pulumi CLI
         uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         with:
-          pulumi-version: 3.270.0
+          pulumi-version: 3.280.0
       # The runner's image has kind and kubectl.
       - name: Create the cluster
         run: kind create cluster --name quorum --wait 120s

@@ -28,7 +28,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24.21.0
+          node-version: 26.15.1
           package-manager-cache: false
       # The API server takes this run's own identity (docs/delivery/delivery.md): no key of the cluster is kept anywhere.
       - name: Sign in to the cluster

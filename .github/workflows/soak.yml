@@ -49,11 +49,11 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24.21.0
+          node-version: 26.15.1
           package-manager-cache: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
           cache: false
       - name: Install micromamba
         run: |
@@ -71,7 +71,7 @@ jobs:
       - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         if: ${{ !cancelled() && matrix.group == 'deployment' }}
         with:
-          pulumi-version: 3.270.0
+          pulumi-version: 3.280.0
       - name: Soak test of the released Pulumi CLI
         if: ${{ !cancelled() && matrix.group == 'deployment' }}
         timeout-minutes: 30

@@ -2,7 +2,7 @@ import { createRequire, Module } from "node:module";
 import { dirname, join } from "node:path";
 
 /*
- * The Pulumi SDK loads npm's resolver and the TypeScript compiler, to serialize functions for a cloud, and the Automation API. They take
+ * The Pulumi SDK loads a reader of packages and the TypeScript compiler, to serialize functions for a cloud, and the Automation API. They take
  * a fifth of a small render's time, so each is loaded lazily. Import this module before the SDK.
  */
 

@@ -1,4 +1,3 @@
-import "../../components/node-20.ts";
 import "./lazy-sdk.ts";
 import "./resolve-own.ts";
 import { runCommandLine } from "./command-line.ts";

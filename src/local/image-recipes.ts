@@ -389,9 +389,8 @@ export const recipes: Readonly<Record<string, Recipe>> = {
 
 const nodeVersion = (): string => `v${localCatalog()["node"]?.tag.split("-")[0] ?? ""}`;
 
-/** The version of the image's tag: the running Node in a checkout, otherwise from the npm package that a checkout pins. */
+/** The version of the image's tag, from npm. */
 async function putNode(image: string): Promise<void> {
-  if (process.version === nodeVersion()) return putFile(image, "/usr/local/bin/node", process.execPath);
   await inTemporaryDirectory(`${image}-node-`, async (cwd) => {
     const archive = await run("npm", ["pack", "--silent", `node-linux-${process.arch}@${nodeVersion()}`], { cwd });
     await run("tar", ["-xzf", archive.trim(), "package/bin/node"], { cwd });

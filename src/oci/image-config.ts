@@ -1,6 +1,5 @@
 import { pipeline } from "node:stream";
-import { constants, createGunzip } from "node:zlib";
-import { zstd } from "./zstd.ts";
+import { constants, createGunzip, createZstdDecompress } from "node:zlib";
 import { parseJson } from "../plan/util/index.ts";
 import type { ImageOrigin } from "./copy.ts";
 import { type Descriptor, digestOfBytes, type FetchedManifest } from "./repository.ts";
@@ -147,7 +146,7 @@ function unpacked(
   const unpacker = mediaType.endsWith("gzip")
     ? createGunzip({ finishFlush: constants.Z_SYNC_FLUSH })
     : mediaType.endsWith("zstd")
-      ? zstd().createZstdDecompress()
+      ? createZstdDecompress()
       : undefined;
   // Errors are thrown where the result is read.
   return unpacker === undefined ? limited() : pipeline(limited(), unpacker, () => undefined);

@@ -30,8 +30,8 @@ const maxRedirects = 20;
 let needsOtherCas = false;
 
 /**
- * `fetch` that also works in a company's network: through the proxy of `HTTPS_PROXY`, and with the CAs that this machine trusts. Node 20
- * can do neither, and newer versions only with flags at their start, which Pulumi's language host does not pass.
+ * `fetch` that also works in a company's network: through the proxy of `HTTPS_PROXY`, and with the CAs that this machine trusts. Node does
+ * both only with flags at its start, which Pulumi's language host does not pass.
  *
  * @throws an error for `reasonOf` if there is no response
  */

@@ -27,7 +27,7 @@ export interface ProcessResult {
 }
 
 const interruption = new AbortController();
-// Every child process and pause listens to it, and Node 20 warns of more than ten listeners.
+// Every child process and pause listens to it, which is no leak.
 setMaxListeners(0, interruption.signal);
 
 /** Aborted after Ctrl-C. */

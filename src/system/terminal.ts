@@ -17,7 +17,6 @@ type Style = Parameters<typeof styleText>[0];
 
 /** Colours a string if its stream is a terminal. NO_COLOR turns that off, and FORCE_COLOR on. */
 export function paint(style: Style, text: string, stream: NodeJS.WriteStream = messageStream()): string {
-  // Node 20 colours for any stream.
   const hasColours =
     (stream.isTTY || "FORCE_COLOR" in process.env) && WriteStream.prototype.getColorDepth.call(stream) > 1;
   return hasColours ? styleText(style, text, { validateStream: false }) : text;

@@ -30,7 +30,7 @@ function createContext(files: readonly (string | undefined)[], caCertificate: st
   const tls = process.getBuiltinModule("node:tls");
   const texts = files.flatMap((file = "") => attempt(() => readFileSync(file, "utf8")) ?? []);
   if (caCertificate !== undefined) texts.push(caCertificate);
-  // The stores of macOS and Windows are no files; Node reads them from 22.15 on.
+  // The stores of macOS and Windows are no files.
   const stored = attempt(() => tls.getCACertificates("system")) ?? [];
   return tls.createSecureContext({ ca: [...new Set([...tls.rootCertificates, ...stored, ...texts])] });
 }

@@ -8,7 +8,7 @@ test("the SDK's function serialization and Automation API are loaded on first us
     await import("./src/cli/lazy-sdk.ts");
     const { automation, runtime } = await import("@pulumi/pulumi");
     const { cache } = createRequire(process.cwd() + "/");
-    const loaded = () => ["@npmcli/arborist", "typescript", "execa"].map((name) => Object.keys(cache).some((file) => file.includes("/" + name + "/")));
+    const loaded = () => ["normalize-package-data", "typescript", "execa"].map((name) => Object.keys(cache).some((file) => file.includes("/" + name + "/")));
     const before = loaded();
     const { text } = await runtime.serializeFunction(() => "from afar");
     const paths = await runtime.computeCodePaths({ extraExcludePackages: [] });

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { readManifests } from "../../src/plan/manifests/manifests.ts";
 import { dashboardProblems } from "../../src/plan/monitoring/dashboards.ts";
@@ -158,7 +158,7 @@ test.each(Object.entries(readers))(
   async (_name, { text, read }) => {
     const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
     await fc.assert(
-      fc.asyncProperty(slips, async (made) => {
+      fc.property(slips, async (made) => {
         try {
           await read(withSlips(text, made));
         } catch (error) {

@@ -25,7 +25,7 @@ function createProgram(library: string): ts.Program {
   );
   const options = {
     module: ts.ModuleKind.NodeNext,
-    target: ts.ScriptTarget.ES2024,
+    target: ts.ScriptTarget.ES2025,
     strict: true,
     exactOptionalPropertyTypes: true,
     types: [],

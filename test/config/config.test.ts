@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { makeIdentity } from "../../components/programs/etcd-care/age.mjs";
 import { planControlPlane } from "../../src/plan/control-plane/control-plane.ts";
@@ -599,20 +599,23 @@ describe("any mutation of a stack file", () => {
     return Array.isArray(node) ? (node as unknown[]).with(Number(key), inner) : { ...node, [key]: inner };
   }
 
-  it.each(["dev", "prod"] as const)("of %s is accepted, or rejected with key and fix, and never crashes", (stack) => {
-    fc.assert(
-      fc.property(steps, strange, fc.boolean(), (path, value, added) => {
-        const raw = mutate(stackSections(stack), path, value, added) as Raw;
-        const lines = problems(raw);
-        for (const line of lines)
-          expect(line).toMatch(/^quorum:\S+ (is|has|already has|contains|refers to|restricts) [^]*; [^]+$/);
-        if (lines.length > 0) return;
-        const { controlPlane } = parseConfig(raw);
-        if (controlPlane.mode === "kubeadm") expect(planControlPlane(controlPlane).members.length % 2).toBe(1);
-      }),
-      { numRuns: 100 },
-    );
-  });
+  it.each(["dev", "prod"] as const)(
+    "of %s is accepted, or rejected with key and fix, and never crashes",
+    async (stack) => {
+      await fc.assert(
+        fc.property(steps, strange, fc.boolean(), (path, value, added) => {
+          const raw = mutate(stackSections(stack), path, value, added) as Raw;
+          const lines = problems(raw);
+          for (const line of lines)
+            expect(line).toMatch(/^quorum:\S+ (is|has|already has|contains|refers to|restricts) [^]*; [^]+$/);
+          if (lines.length > 0) return;
+          const { controlPlane } = parseConfig(raw);
+          if (controlPlane.mode === "kubeadm") expect(planControlPlane(controlPlane).members.length % 2).toBe(1);
+        }),
+        { numRuns: 100 },
+      );
+    },
+  );
 });
 
 describe("an unavailable image", () => {

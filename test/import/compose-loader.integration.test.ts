@@ -11,7 +11,7 @@ import { openSource } from "../../src/import/sources/sources.ts";
 import { temporaryDirectory } from "../support/temporary-files.ts";
 import { composeConfig, installCompose } from "./docker-compose.ts";
 import { projects, type TestProject } from "./generated-projects.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 let missing: string | undefined;
 
@@ -76,9 +76,12 @@ const unindented = `services:
 /** For a longer run, set QUORUM_TEST_COMPOSE_PROJECTS. */
 const numRuns = Number(process.env["QUORUM_TEST_COMPOSE_PROJECTS"] ?? 25);
 
-it("generated projects have the same services as in docker-compose config", ({ skip }) => {
+it("generated projects have the same services as in docker-compose config", async ({ skip }) => {
   skip(missing !== undefined, missing);
-  for (const project of [{ files: { "compose.yaml": unindented } }, ...fc.sample(projects, { seed: 1, numRuns })]) {
+  for (const project of [
+    { files: { "compose.yaml": unindented } },
+    ...(await fc.sample(projects, { seed: 1, numRuns })),
+  ]) {
     const directory = temporaryDirectory();
     for (const [path, text] of Object.entries(project.files)) {
       mkdirSync(dirname(join(directory, path)), { recursive: true });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Files } from "./imported.ts";
 
 /** A project in Git. Each value that Git does not have contains the word `hidden`, and no other does. */

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** The files of a Compose project, the shell's variables, and the values of `--profile`. */
 export interface TestProject {

@@ -1,6 +1,6 @@
 // The three properties of the importer, on generated projects.
 import { execFileSync } from "node:child_process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeAll, expect, it } from "vitest";
 import { stringsOf, type TypedMap } from "../../src/import/compose/compose-file.ts";
 import { imageFacts } from "../../src/import/images/image-facts.ts";
@@ -23,8 +23,8 @@ function converted({ tracked, untracked, shell }: TestApp) {
   return { root, app: imported(root, { shell, images }) };
 }
 
-it("documents and source files do not change the stack", () => {
-  fc.assert(
+it("documents and source files do not change the stack", async () => {
+  await fc.assert(
     fc.property(apps, documentsAndSources, fc.boolean(), (project, more, isTracked) => {
       const { root, app } = converted(project);
       writeFiles(root, more);
@@ -40,8 +40,8 @@ it("documents and source files do not change the stack", () => {
   );
 });
 
-it("no value that Git does not have is in a file to commit", () => {
-  fc.assert(
+it("no value that Git does not have is in a file to commit", async () => {
+  await fc.assert(
     fc.property(apps, (project) => {
       const { sections, todos, created, secrets } = converted(project).app;
       expect([stackText([], sections, todos), ...Object.values(created)].join("\n")).not.toMatch(/hidden|[\0-\x08]/);
@@ -51,11 +51,11 @@ it("no value that Git does not have is in a file to commit", () => {
   );
 });
 
-it("services, values, commands, users and health checks are those of docker compose config and the image", ({
+it("services, values, commands, users and health checks are those of docker compose config and the image", async ({
   skip,
 }) => {
   skip(missing !== undefined, missing);
-  fc.assert(
+  await fc.assert(
     fc.property(apps, (project) => {
       const { root, app } = converted(project);
       const expected = composeConfig(root, project);

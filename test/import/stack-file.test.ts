@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { stackText } from "../../src/import/stack/stack-file-text.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
-it("a multi-line string round-trips, by itself and in a list", () => {
+it("a multi-line string round-trips, by itself and in a list", async () => {
   const text = fc.string({ unit: fc.constantFrom("a", " ", "\n", "\t", "#", ":", "-", '"', "|", "$") });
-  fc.assert(
+  await fc.assert(
     fc.property(text, (one) => {
       const services = { web: { args: ["sh", "-c", one], env: { A: one }, tasks: [{ run: one, words: [one] }] } };
       expect(parse(stackText([], { services }))).toEqual({ config: { "quorum:services": services } });

@@ -6,6 +6,7 @@ import { imageCatalog } from "../../src/config/parse.ts";
 import { zipkinJar } from "../../src/local/jars.ts";
 import { partDirectory, parts, partVersion, type ToolchainPartName } from "../../src/local/toolchain/parts.ts";
 import { istioRelease } from "../../src/local/toolchain/releases.ts";
+import { packageRoot } from "../../src/system/paths.ts";
 import { partKey, withRetries } from "../../src/local/toolchain/programs.ts";
 import { containerdVersion } from "../../src/plan/control-plane/steps/index.ts";
 import { programDifferences } from "../e2e/support/rented/differences.ts";
@@ -85,7 +86,9 @@ describe("the toolchain's components", () => {
     for (const name of ["node-exporter", "blackbox-exporter", "postgres-exporter", "redis-exporter"] as const)
       expect(catalog[name]).toBe(partVersion(name));
     expect(`v${catalog["registry"]}`).toBe(partVersion("registry"));
-    expect(catalog["node"]).toBe(`${process.version.slice(1)}-bookworm-slim`);
+    // The sample app runs in that image.
+    const { engines } = JSON.parse(readFileSync(join(packageRoot, "app/package.json"), "utf8"));
+    expect(engines.node).toBe(`>=${catalog["node"]?.split(".")[0]}`);
   });
 });
 

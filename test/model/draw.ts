@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { mistyped } from "./app.ts";
 import { moments } from "./sequence.ts";
 
@@ -92,7 +92,9 @@ export const fakeStep: Text = weighted(
 );
 
 /** Sequences for a real cluster, where shrinking would take too long. */
-export function drawSequences(count: number, seed: number): string[] {
+export async function drawSequences(count: number, seed: number): Promise<string[]> {
   const sequence = fc.tuple(opening, fc.array(step, { minLength: 2, maxLength: 3 }), fc.constant("recover"));
-  return fc.sample(sequence, { numRuns: count, seed, unbiased: true }).map((steps) => steps.flat().join("; "));
+  return (await fc.sample<(string | string[])[]>(sequence, { numRuns: count, seed, plugins: [fc.unbiased()] })).map(
+    (steps) => steps.flat().join("; "),
+  );
 }

@@ -2,7 +2,7 @@
 //
 //   QUORUM_SEQUENCES=2000 QUORUM_SEED=7 npm test -- test/model    draws more, and others
 //   QUORUM_SEQUENCE='up web.v=2; rollback' npm test -- test/model  runs only this one, and prints its output
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { test } from "vitest";
 import { cases, regressions, withFakeFaults } from "./cases.ts";
 import { fakeStep, opening } from "./draw.ts";
@@ -43,20 +43,22 @@ const steps = (first: fc.Arbitrary<string>, maxCommands: number) =>
 async function checkGroup(number: number): Promise<void> {
   const world = await FakeWorld.start();
   const start = await Checkpoint.first(world);
-  const endings = fc.infiniteStream(steps(fakeStep, 1));
-  const property = fc.asyncProperty(steps(opening, 4), endings, async (beginning, all) => {
+  const endings = fc.iterator(steps(fakeStep, 1), { minLength: Infinity });
+  const property = fc.property(steps(opening, 4), endings, async (beginning, all) => {
     // Sequences that only differ in impossible steps count as one.
     const ends = new Set<Checkpoint>();
-    for (const ending of all.takeWhile(() => ends.size < groupSize)) {
+    for (const ending of all) {
+      if (ends.size >= groupSize) break;
       const model = { at: start };
       const commands = [beginning, ending].flatMap(([first, others]) => [first, ...others]);
       await fc.asyncModelRun(() => ({ model, real: world }), [...commands, new Step("recover")]);
       ends.add(model.at);
     }
   });
-  const options = { seed: Number(seed) * 100_000 + number, numRuns: 1, unbiased: true, endOnFailure: true };
-  const { failed, errorInstance } = await fc.check(property, options);
-  if (failed) throw await start.shrink(world, errorInstance);
+  const options = { seed: Number(seed) * 100_000 + number, numRuns: 1, plugins: [fc.unbiased()], endOnFailure: true };
+  await fc.assert(property, options).catch(async (error: Error) => {
+    throw await start.shrink(world, error.cause ?? error);
+  });
 }
 
 if (given === undefined) {

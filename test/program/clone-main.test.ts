@@ -20,19 +20,19 @@ console.log(await import("./${main}").then((all) => JSON.stringify(all.default),
   return (await runProcess(process.execPath, ["--input-type=module", "-e", script], { cwd: root })).stdout;
 }
 
-it.each(["20.19.0", "22.18.0"])(
+it.each(["20.19.0", "24.21.0"])(
   "on Node %s, Pulumi gets one line with the Node that a clone needs",
   async (version) => {
     expect(await load(version, "export const urls = {};")).toMatch(
-      /^node is 2.*need 24 or newer.*npx -c "pulumi up"\n$/,
+      /^node is 2.*need 26 or newer.*npx -c "pulumi up"\n$/,
     );
   },
 );
 
 it.each(['export const urls: object = { web: "u" };', 'export default { urls: { web: "u" } };'])(
-  "on Node 24, Pulumi gets the outputs of %s",
+  "on Node 26, Pulumi gets the outputs of %s",
   async (index) => {
-    expect(await load("24.0.0", index)).toBe('{"urls":{"web":"u"}}\n');
+    expect(await load("26.0.0", index)).toBe('{"urls":{"web":"u"}}\n');
   },
 );
 

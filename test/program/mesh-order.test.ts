@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import { runtime } from "@pulumi/pulumi";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { deletions } from "../../src/engine/direct/apply.ts";
 import { entriesOf, type InventoryEntry, unionOf, withoutThose } from "../../src/engine/inventory/inventory.ts";
@@ -197,7 +197,7 @@ describe("the order of routes and their targets", () => {
 
   test("no route refers to a missing target, wherever a run between any two states or the next run is interrupted", async () => {
     await fc.assert(
-      fc.asyncProperty(step, step, step, fc.nat(), async (from, to, next, end) => {
+      fc.property(step, step, step, fc.nat(), async (from, to, next, end) => {
         const [first, second, third] = [await waves(from), await waves(to), await waves(next)];
         const cluster = new Cluster();
         const made = applyPlan(cluster, [], first).inventory;

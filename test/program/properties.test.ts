@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { KubeObject } from "../../src/engine/runtime/objects.ts";
 import { validConfig } from "../support/arbitrary-config.ts";
@@ -163,7 +163,7 @@ function checkRoutes(objects: readonly KubeObject[]): void {
 
 test("random valid configurations create objects with valid names, selectors and budgets", async () => {
   await fc.assert(
-    fc.asyncProperty(validConfig(runnableSections("dev")), async (sections) => {
+    fc.property(validConfig(runnableSections("dev")), async (sections) => {
       const objects = objectsOf(await runProgram(sections));
       checkNames(objects);
       checkSelectors(objects);

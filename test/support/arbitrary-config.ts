@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Sections } from "./stack-sections.ts";
 
 type Fields = Record<string, unknown>;
@@ -128,7 +128,7 @@ function service(name: string, index: number, drawn: Drawn, names: readonly stri
     image: "app",
     kind,
     volumes: Object.fromEntries(
-      Object.entries(mounted).map(([volume, settings]) => [
+      Object.entries<object>(mounted).map(([volume, settings]) => [
         volume,
         { ...settings, retain, mountPath: `/var/lib/${volume}` },
       ]),

@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { secretMask } from "../../src/system/secret-values.ts";
 
@@ -32,8 +32,8 @@ const printers: Record<string, (secret: string) => string> = {
 describe("a secret is masked", () => {
   const middle = fc.string({ unit: fc.constantFrom(..."\\\"'`$%&<>+/ \t(é😀nu5"), maxLength: 12 });
 
-  it.each(Object.entries(printers))("if it is printed %s", (_, print) => {
-    fc.assert(
+  it.each(Object.entries(printers))("if it is printed %s", async (_, print) => {
+    await fc.assert(
       fc.property(middle, (text) => {
         const secret = `first${text}last`;
         expect(secretMask([secret])(`before ${print(secret)} after`)).toMatch(/^before [^f]*\[secret\][^l]* after$/);

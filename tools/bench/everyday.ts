@@ -79,7 +79,7 @@ export async function benchEveryday({ rounds = 3, base, log }: EverydayOptions):
       file,
     );
 
-    // This also fills the compile cache, which Node 20 does not have.
+    // This also fills the compile cache.
     const isSettled = async (): Promise<boolean> =>
       (await runCommand(installed(user.directory, "up"))).stdout.includes("nothing to change");
     if (!(await isSettled()) && !(await isSettled())) throw new Error("the third up still had changes");

@@ -12,7 +12,7 @@ const entries = [
 ];
 
 /** The modules that are imported only for their effect. Any other is left out where none of its exports is used. */
-const withEffects = /\/(node-20|lazy-sdk)\.js$|\/zod\/v4\/classic\/external\.js$/;
+const withEffects = /\/lazy-sdk\.js$|\/zod\/v4\/classic\/external\.js$/;
 
 /** The packages that have the most files, and no state to share with the user's program. */
 const inlined = ["yaml", "zod"];
@@ -101,7 +101,7 @@ function groupsOf(chunks: readonly OutputChunk[], pathOf: (id: string) => string
       const suffix = [...loadedBy([fileName])].some((name) => name.startsWith("@pulumi/")) ? "-sdk" : "";
       const grouped = users.length === 0 ? [] : moduleIds;
       return grouped.map(
-        (id) => [id, /(node-20|lazy-sdk)\.js$/.exec(id)?.[1] ?? `${users.join("-")}${suffix}`] as const,
+        (id) => [id, id.endsWith("lazy-sdk.js") ? "lazy-sdk" : `${users.join("-")}${suffix}`] as const,
       );
     }),
   );

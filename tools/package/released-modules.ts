@@ -36,9 +36,6 @@ function releasedExports(root: string): ReleasedExport[] {
   });
 }
 
-const importPolyfills = (target: string): string =>
-  `import "${posix.relative(posix.dirname(target), "components/node-20.js")}";\n`;
-
 /**
  * Writes `exports/`, the only directory of the package that programs can import: the entries `index` and `stack`, and each module that a release
  * has published. A module imports only the files that declare its names, so that pure functions do not load Pulumi.
@@ -63,11 +60,11 @@ export function writeReleasedModules(root: string, out: string, checked: readonl
       ({ name, declaredName, file }) => `export { ${note}${declaredName} as ${name} } ${from(file)}`,
     );
     mkdirSync(join(out, dirname(target)), { recursive: true });
-    writeFileSync(join(out, `${target}.js`), importPolyfills(target) + start + code.join(""));
+    writeFileSync(join(out, `${target}.js`), start + code.join(""));
     writeFileSync(join(out, `${target}.d.ts`), start + declarations.join(""));
   }
   const deploy = 'export { deploy } from "../src/program/deploy.js";\n';
-  writeFileSync(join(out, "exports/stack.js"), importPolyfills("exports/stack") + deploy);
+  writeFileSync(join(out, "exports/stack.js"), deploy);
   const types =
     'export type { DeployOptions, ProgramConfig, ProgramValues, StackOutputs, StackTarget } from "../src/program/deploy-types.js";\n';
   writeFileSync(join(out, "exports/stack.d.ts"), deploy + types);

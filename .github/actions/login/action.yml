@@ -105,7 +105,7 @@ runs:
       if: steps.backend.outputs.kind != ''
       uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
       with:
-        pulumi-version: 3.270.0
+        pulumi-version: 3.280.0
     - name: Pulumi's organization
       if: steps.backend.outputs.kind == 'cloud'
       shell: bash

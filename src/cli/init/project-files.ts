@@ -9,7 +9,7 @@ import { attempt, valueAt } from "../../plan/util/index.ts";
 import { readJsonFile } from "../../system/files.ts";
 import { installedPackage, nearestWith } from "../../system/package-manager.ts";
 
-/** Pulumi imports the program if the nearest package.json has `"type": "module"`, and otherwise requires it. JavaScript runs on Node 20. */
+/** Pulumi imports the program if the nearest package.json has `"type": "module"`, and otherwise requires it. JavaScript needs no compiler. */
 const programs = {
   "quorum.mjs": 'import { deploy } from "quorum/stack";\n\nexport default await deploy();\n',
   "quorum.cjs": 'const { deploy } = require("quorum/stack");\n\nmodule.exports = () => deploy();\n',

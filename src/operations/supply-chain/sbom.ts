@@ -1,5 +1,4 @@
-import { gunzipSync } from "node:zlib";
-import { zstd } from "../../oci/zstd.ts";
+import { gunzipSync, zstdDecompressSync } from "node:zlib";
 import { tarEntries } from "../../oci/tar-entries.ts";
 import { remembered } from "./remembered.ts";
 import { type Component, npmSbom, type Sbom } from "./npm-sbom.ts";
@@ -137,11 +136,7 @@ interface LayerParts {
 
 async function partsOfLayer(bytes: Buffer): Promise<LayerParts> {
   const magic = bytes.toString("hex", 0, 4);
-  const tar = magic.startsWith("1f8b")
-    ? gunzipSync(bytes)
-    : magic === "28b52ffd"
-      ? zstd().zstdDecompressSync(bytes)
-      : bytes;
+  const tar = magic.startsWith("1f8b") ? gunzipSync(bytes) : magic === "28b52ffd" ? zstdDecompressSync(bytes) : bytes;
   const found: Record<string, string> = {};
   let node: string | undefined;
   const read = (offset: number, size: number) => Promise.resolve(tar.subarray(offset, offset + size));

@@ -76,7 +76,7 @@ export class Http2Line {
   }
 }
 
-/** In a later turn: callers run while Node parses the connection's frames, and a reset at that moment corrupts the memory of Node 20. */
+/** In a later turn: callers run while Node parses the connection's frames, and a reset at that moment has corrupted Node's memory (seen in 20). */
 function cancel(stream: ClientHttp2Stream): void {
   if (!stream.destroyed) setImmediate(() => stream.destroy());
 }

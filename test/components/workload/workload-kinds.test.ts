@@ -1,5 +1,5 @@
 import type { CustomResourceOptions, ResourceTransformationArgs } from "@pulumi/pulumi";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Workload, type WorkloadArgs } from "../../../components/workload/workload.ts";
 import { record, type Recording } from "../../support/recorder.ts";
@@ -197,7 +197,7 @@ describe("for any service", () => {
 
   it("each selector matches only its service's pods, and no name is too long", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.dictionary(label(50), service, { minKeys: 2, maxKeys: 4 }), async (services) => {
+      fc.property(fc.dictionary(label(50), service, { minKeys: 2, maxKeys: 4 }), async (services) => {
         const recording = await record(() => {
           for (const [name, one] of Object.entries(services))
             new Workload(name, { ...args, ...(one as Partial<WorkloadArgs>) });

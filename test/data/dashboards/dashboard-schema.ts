@@ -50,7 +50,7 @@ const options: ts.CompilerOptions = {
   strict: true,
   noEmit: true,
   skipLibCheck: true,
-  target: ts.ScriptTarget.ES2024,
+  target: ts.ScriptTarget.ES2025,
   module: ts.ModuleKind.NodeNext,
   moduleResolution: ts.ModuleResolutionKind.NodeNext,
   types: [],
@@ -66,7 +66,7 @@ export function schemaProblems(files: readonly Pick<DashboardFile, "file" | "tex
   const read = host.getSourceFile.bind(host);
   host.getSourceFile = (name, ...rest) =>
     name === virtual
-      ? ts.createSourceFile(name, source, options.target ?? ts.ScriptTarget.ES2024)
+      ? ts.createSourceFile(name, source, options.target ?? ts.ScriptTarget.ES2025)
       : read(name, ...rest);
   const program = ts.createProgram([virtual], options, host);
   return ts.getPreEmitDiagnostics(program).map(({ start = 0, messageText }) => {

@@ -105,8 +105,8 @@ spec:
     expect(parse(toManifest(special))).toEqual(special);
   });
 
-  test.each(["1.1", "1.2"] as const)("round-trips any content through a YAML %s parser", (version) => {
-    fc.assert(
+  test.each(["1.1", "1.2"] as const)("round-trips any content through a YAML %s parser", async (version) => {
+    await fc.assert(
       fc.property(values, (value) => {
         const object = { apiVersion: "v1", kind: "Thing", value };
         expect(parse(toManifest(object), { version })).toEqual(object);

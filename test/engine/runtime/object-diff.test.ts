@@ -124,8 +124,8 @@ describe("the diff of two objects", () => {
     expect(lines({ a: {} }, { a: [] })).toHaveLength(1);
   });
 
-  test("is empty for equal objects, and not empty for different ones", () => {
-    fc.assert(
+  test("is empty for equal objects, and not empty for different ones", async () => {
+    await fc.assert(
       fc.property(values, values, (a, b) => {
         expect(lines({ a }, { a: structuredClone(a) })).toEqual([]);
         if (JSON.stringify(a) === JSON.stringify(b)) return;

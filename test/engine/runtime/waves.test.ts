@@ -94,8 +94,8 @@ describe("waves", () => {
     );
   const gates = new Set(["Deployment", "Job", "CustomResourceDefinition"]);
 
-  test("every object appears once, after its dependencies, and in a later wave than those that must be ready", () => {
-    fc.assert(
+  test("every object appears once, after its dependencies, and in a later wave than those that must be ready", async () => {
+    await fc.assert(
       fc.property(stacks, (objects) => {
         const waves = planWaves(objects);
         const flat = waves.flatMap((wave, index) => wave.objects.map((each) => ({ each, index })));
@@ -113,9 +113,9 @@ describe("waves", () => {
     );
   });
 
-  test("the order in which the program registers does not matter", () => {
-    fc.assert(
-      fc.property(stacks, fc.infiniteStream(fc.nat()), (objects, random) => {
+  test("the order in which the program registers does not matter", async () => {
+    await fc.assert(
+      fc.property(stacks, fc.iterator(fc.nat(), { minLength: Infinity }), (objects, random) => {
         const shuffled = objects
           .map((each) => ({ each, key: random.next().value as number }))
           .sort((a, b) => a.key - b.key);

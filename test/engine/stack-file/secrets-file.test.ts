@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { stringify } from "yaml";
 import { describe, expect, test } from "vitest";
 import { readStack } from "../../../src/engine/stack-file/read-stack.ts";
@@ -57,8 +57,8 @@ describe("a secret in the secrets file is read verbatim", () => {
     ["a whole section", "pin:\n  length: 4\n", '{"length":4}'],
   ])("%s", (_title, content, secret) => expect(withSecretsFile(content)()).toBe(secret));
 
-  test("for any string that a YAML writer emits", () => {
-    fc.assert(
+  test("for any string that a YAML writer emits", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "grapheme" }), (secret) => {
         const line = stringify({ pin: secret }, { lineWidth: 0 });
         expect(withSecretsFile(line)()).toBe(secret);

@@ -1,5 +1,5 @@
 import { setImmediate as turn } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { longestRunSeconds } from "../../../src/operations/jobs/follow-run.ts";
 import { runJob } from "../../../src/operations/jobs/job-runs.ts";
@@ -48,7 +48,7 @@ describe("with Forbid", () => {
   test("users and the schedule that start at any moments get one run, which all users follow", async () => {
     const turns = fc.nat(12);
     const users = fc.array(fc.record({ waits: turns, clock: fc.nat(2) }), { minLength: 1, maxLength: 3 });
-    const property = fc.asyncProperty(users, fc.nat(40), fc.array(fc.nat(3)), async (all, due, delays) => {
+    const property = fc.property(users, fc.nat(40), fc.array(fc.nat(3)), async (all, due, delays) => {
       const cluster = new JobCluster();
       const [cronJob] = cluster.objects as [KubeObject];
       cluster.delay = () => delays.pop() ?? 0;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { connectionProblems } from "../../../src/plan/connections/connections-checks.ts";
 import { formatProblem } from "../../../src/plan/util/problems.ts";
@@ -164,8 +164,8 @@ describe("connection settings are rejected for", () => {
     expect(problems(more)).toEqual([]);
   });
 
-  it("nothing that the property tests generate", () => {
-    fc.assert(
+  it("nothing that the property tests generate", async () => {
+    await fc.assert(
       fc.property(anySettings, (settings) => {
         expect(connectionProblems(settings, { declared: Object.keys(settings.services) })).toEqual([]);
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { planConnections } from "../../../src/plan/connections/connections.ts";
 import { planNetworkPolicies } from "../../../src/plan/connections/network-policies.ts";
@@ -323,8 +323,8 @@ function* packets(settings: Settings): Generator<[string, string, Packet]> {
 }
 
 describe("for any configuration", () => {
-  it("only declared traffic passes both egress and ingress", () => {
-    fc.assert(
+  it("only declared traffic passes both egress and ingress", async () => {
+    await fc.assert(
       fc.property(anySettings, (settings) => {
         const policies = policiesOf(settings);
         const wrong: string[] = [];
@@ -341,8 +341,8 @@ describe("for any configuration", () => {
     );
   });
 
-  it("each pod of the stack is restricted in both directions: neither side relies on the other's policy", () => {
-    fc.assert(
+  it("each pod of the stack is restricted in both directions: neither side relies on the other's policy", async () => {
+    await fc.assert(
       fc.property(anySettings, (settings) => {
         const policies = policiesOf(settings);
         const services = Object.entries(settings.services);
@@ -360,12 +360,12 @@ describe("for any configuration", () => {
     );
   });
 
-  it("names are unique in their namespace and fit in a DNS label's 63 characters", () => {
+  it("names are unique in their namespace and fit in a DNS label's 63 characters", async () => {
     const long = "s".repeat(50);
     const services = { [long]: aService() };
     const jobs = { ["j".repeat(40)]: aJob() };
     expect(Math.max(...planned(connectionSettings({ services, jobs })).map(({ name }) => name.length))).toBe(58);
-    fc.assert(
+    await fc.assert(
       fc.property(anySettings, (settings) => {
         const names = planned(settings).map(({ place, name }) => `${place}/${name}`);
         expect(new Set(names).size).toBe(names.length);
@@ -373,9 +373,9 @@ describe("for any configuration", () => {
     );
   });
 
-  it("every ipBlock is a subnet that contains its exceptions, as the API server requires", () => {
+  it("every ipBlock is a subnet that contains its exceptions, as the API server requires", async () => {
     expect(outboundSubnets).toContain("0.0.0.0/0");
-    fc.assert(
+    await fc.assert(
       fc.property(anySettings, (settings) => {
         const text = JSON.stringify(planned(settings));
         for (const [, cidr, except] of text.matchAll(/"cidr":"([^"]+)"(?:,"except":\[([^\]]*)\])?/g)) {

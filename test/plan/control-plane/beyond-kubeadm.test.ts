@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import { controlPlaneProblems } from "../../../src/plan/control-plane/control-plane-checks.ts";
@@ -347,9 +347,9 @@ describe("scrape targets", () => {
 });
 
 describe("a change from any layout to any other", () => {
-  it("never drops below the initial or final quorum in either cluster, or is rejected with a fix", () => {
+  it("never drops below the initial or final quorum in either cluster, or is rejected with a fix", async () => {
     const any = fc.constantFrom(...layouts.map(([name]) => name));
-    fc.assert(
+    await fc.assert(
       fc.property(any, any, fc.subarray(["a", "b", "c", "e1", "v1"]), (from, to, dead) => {
         const [before, after] = [planOf(from), planOf(to)];
         const lost = dead.filter((name) => before.placements.some(({ host }) => host === name));

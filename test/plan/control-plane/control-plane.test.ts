@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
 import { controlPlaneProblems } from "../../../src/plan/control-plane/control-plane-checks.ts";
@@ -354,8 +354,8 @@ describe("any hosts", () => {
     .tuple(anyHosts, fc.boolean())
     .map(([hosts, named]) => settings({ hosts, ...(named ? { endpoint: "k8s.example.com:6443" } : {}) }));
 
-  it("are planned, or rejected with a fix", () => {
-    fc.assert(
+  it("are planned, or rejected with a fix", async () => {
+    await fc.assert(
       fc.property(anySettings, (input) => {
         const problems = problemsOf(input);
         for (const problem of problems) expect(problem).toMatch(/^quorum:controlPlane\..+, but .+; .+$/);
@@ -365,8 +365,8 @@ describe("any hosts", () => {
     );
   });
 
-  it("get distinct pod subnets within the range, which do not move when a host is added", () => {
-    fc.assert(
+  it("get distinct pod subnets within the range, which do not move when a host is added", async () => {
+    await fc.assert(
       fc.property(anySettings, (input) => {
         if (problemsOf(input).length > 0) return;
         const plan = planControlPlane(input);
@@ -388,8 +388,8 @@ describe("any hosts", () => {
     );
   });
 
-  it("run each step once: every host is prepared before init or join, and the first host comes first", () => {
-    fc.assert(
+  it("run each step once: every host is prepared before init or join, and the first host comes first", async () => {
+    await fc.assert(
       fc.property(anySettings, (input) => {
         if (problemsOf(input).length > 0) return;
         const plan = planControlPlane(input);

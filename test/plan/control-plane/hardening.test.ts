@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import {
@@ -188,8 +188,8 @@ describe("a kubelet", () => {
     expect(kubeletDocument(settings({ local: true }))).toMatchObject({ protectKernelDefaults: false });
   });
 
-  it("reserves what the plan shows, split into system and Kubernetes reservations", () => {
-    fc.assert(
+  it("reserves what the plan shows, split into system and Kubernetes reservations", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 256 }), fc.integer({ min: 600, max: 4_000_000 }), (cpus, memory) => {
         const written = parse(reservedText(cpus, memory)) as Record<string, Record<string, string>>;
         const sum = (key: string) =>

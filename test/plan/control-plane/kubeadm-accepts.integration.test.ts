@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { controlPlaneProblems } from "../../../src/plan/control-plane/control-plane-checks.ts";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
@@ -102,8 +102,8 @@ describe.skipIf(isMissing(kubeadm))("the real kubeadm", () => {
     execFileSync(kubeadm, ["config", "validate", "--config", join(directory, "config.yaml")], { stdio: "pipe" });
   };
 
-  it("accepts the configuration for any layout and any settings", () => {
-    fc.assert(
+  it("accepts the configuration for any layout and any settings", async () => {
+    await fc.assert(
       fc.property(anySettings, some(fc.constant("localhost:5000")), (input, mirror) => {
         const plan = planControlPlane(input);
         const member = plan.hosts.filter(({ role }) => role === "control-plane").at(-1) ?? plan.first;

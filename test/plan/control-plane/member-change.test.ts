@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type MemberChange,
@@ -85,8 +85,8 @@ describe("any change of members", () => {
     .tuple(some(1), some(1))
     .chain(([from, to]) => fc.subarray(from).map((dead): MemberChange => ({ from, to, dead })));
 
-  it("ends with the requested members, and never drops below a quorum", () => {
-    fc.assert(
+  it("ends with the requested members, and never drops below a quorum", async () => {
+    await fc.assert(
       fc.property(change, (one) => {
         const { steps, problems } = planMemberChange(one);
         const alive = one.from.filter((member) => !one.dead.includes(member)).length;
@@ -122,8 +122,8 @@ describe("any change of members", () => {
     );
   });
 
-  it("of healthy members never tolerates fewer failures than both its start and its end", () => {
-    fc.assert(
+  it("of healthy members never tolerates fewer failures than both its start and its end", async () => {
+    await fc.assert(
       fc.property(change, ({ from, to }) => {
         const { steps } = planMemberChange({ from, to, dead: [] });
         const ends = [from, to].map(({ length }) => healthOf(length, length).tolerance);

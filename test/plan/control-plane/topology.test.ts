@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
 import { controlPlaneProblems } from "../../../src/plan/control-plane/control-plane-checks.ts";
@@ -247,9 +247,9 @@ describe("any layout", () => {
       }),
     );
 
-  it("is rejected with a fix, or shows a tolerance that brute force over all failures confirms", () => {
+  it("is rejected with a fix, or shows a tolerance that brute force over all failures confirms", async () => {
     let planned = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(any, (input) => {
         const problems = problemsOf(input);
         for (const problem of problems) expect(problem).toMatch(/^quorum:controlPlane\..+, but .+; .+$/);

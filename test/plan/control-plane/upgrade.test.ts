@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { planControlPlane } from "../../../src/plan/control-plane/control-plane.ts";
 import { formatOperation } from "../../../src/plan/control-plane/operations/format-operation.ts";
@@ -56,11 +56,11 @@ describe("a version", () => {
     if (expected !== undefined) expect(problems[0]).toMatch(expected);
   });
 
-  it("is allowed exactly if it is not a downgrade and skips no minor version", () => {
+  it("is allowed exactly if it is not a downgrade and skips no minor version", async () => {
     const version = fc.record({ major: fc.constant(1), minor: fc.nat(40), patch: fc.nat(12) });
     const textOf = ({ major, minor, patch }: { major: number; minor: number; patch: number }) =>
       `${major}.${minor}.${patch}`;
-    fc.assert(
+    await fc.assert(
       fc.property(version, version, (from, to) => {
         const allowed = compareVersions(to, from) >= 0 && to.minor - from.minor <= 1;
         expect(versionProblems("VERSION", textOf(from), textOf(to)).length === 0).toBe(allowed);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { startsWithHost, hasDigest, isTrusted, repositoryOf } from "../../../src/plan/images/trusted-images.ts";
 
@@ -40,9 +40,9 @@ describe("an image is trusted", () => {
     expect(isTrusted(image, trusted)).toBe(false);
   });
 
-  it("never just because a trusted name is a prefix of its registry", () => {
+  it("never just because a trusted name is a prefix of its registry", async () => {
     const host = fc.domain();
-    fc.assert(
+    await fc.assert(
       fc.property(host, host, fc.constantFrom("", "-", ".", "x", ":443", ":443."), (own, other, between) => {
         fc.pre(between !== "" || other !== "");
         expect(isTrusted(`${own}${between}${other}/app:1`, [own])).toBe(false);

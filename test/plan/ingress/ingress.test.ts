@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   gatewayIssuer,
@@ -59,8 +59,8 @@ describe("the path of an Ingress", () => {
   const directories = fc.array(segment, { maxLength: 3 }).map((all) => `/${all.join("/")}`);
   const rest = fc.array(segment, { maxLength: 3 }).map((all) => all.join("/"));
 
-  it("as a regular expression, matches only paths below it, and rewrites the prefix", () => {
-    fc.assert(
+  it("as a regular expression, matches only paths below it, and rewrites the prefix", async () => {
+    await fc.assert(
       fc.property(directories, directories, rest, (path, rewritePath, below) => {
         const planned = ingressPath({ path, rewritePath }, true);
         const expression = new RegExp(`^${planned.path}`, "i");
@@ -90,8 +90,8 @@ describe("overlapping paths of one hostname", () => {
   it.each([
     ["nginx controllers", (path: string) => path.length],
     ["Traefik", (path: string) => JSON.stringify(`(?i)^${path}`).length],
-  ])("route to the service with the longest path, with %s", (_, lengthOf) => {
-    fc.assert(
+  ])("route to the service with the longest path, with %s", async (_, lengthOf) => {
+    await fc.assert(
       fc.property(paths, fc.constantFrom("", "/", "/ws", "/other/b"), (all, below) => {
         const services = Object.fromEntries(
           all.map(({ path, slash, rewritePath }, index) => {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readSchedule } from "../../../src/plan/jobs/cron.ts";
 import {
@@ -82,8 +82,8 @@ describe("the next runs", () => {
     fc.constantFrom("2026-04-03T00:00:00Z", "2026-10-02T00:00:00Z", "2027-12-30T05:04:03Z", "2028-02-27T23:59:59Z"),
   );
 
-  it("are exactly the minutes whose local time matches the schedule", () => {
-    fc.assert(
+  it("are exactly the minutes whose local time matches the schedule", async () => {
+    await fc.assert(
       fc.property(fields, fc.constantFrom(...zones), moment, (parts, zone, from) => {
         const expected = minutesOf(parts, zone, new Date(from), daysAhead);
         const end = Date.parse(from) + daysAhead * 86_400_000;
@@ -96,8 +96,8 @@ describe("the next runs", () => {
     );
   });
 
-  it("are never further apart than the largest gap", () => {
-    fc.assert(
+  it("are never further apart than the largest gap", async () => {
+    await fc.assert(
       fc.property(fields, fc.constantFrom(...zones), moment, (parts, zone, from) => {
         const schedule = parts.join(" ");
         fc.pre(scheduleProblem(schedule, zone) === undefined);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type Canary,
@@ -48,9 +48,9 @@ describe("analyzedCanaries", () => {
 });
 
 describe.each(["istio", "gateway"] as const)("the live traffic share, with %s", (api) => {
-  it("is the share that an up of any step has set", () => {
+  it("is the share that an up of any step has set", async () => {
     const matches = [{ headers: { "x-tester": { exact: "yes" } }, to: "v0.2" }];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 3 }), fc.boolean(), (at, testers) => {
         const service = staged(at, { route: aRoute({ api, matches: testers ? matches : [] }) });
         expect(livePercent(canaryOf(service), liveRoute(service))).toBe([0, 10, 50, 100][at]);
@@ -141,13 +141,13 @@ describe("judge", () => {
     expect(evaluateCanary(canary, 10, { new: figures(100, 0), old: figures(100, 0, 0.1) }).allowed).toBe(true);
   });
 
-  it("never rejects a version for being better", () => {
+  it("never rejects a version for being better", async () => {
     const any = fc.record({
       requests: fc.integer({ min: 50, max: 10_000 }),
       errorPercent: fc.double({ min: 0, max: 100, noNaN: true }),
       p95Seconds: fc.double({ min: 0, max: 10, noNaN: true }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(any, any, (a, b) => {
         const better = {
           requests: a.requests,

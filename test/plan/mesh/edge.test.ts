@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { edgeRoutes } from "../../../src/plan/mesh/routes/edge-routes.ts";
 import { planEdge } from "../../../src/plan/mesh/edge.ts";
@@ -152,8 +152,8 @@ describe("a request at the edge", () => {
     .map(([form, text]) => aMatch({ path: { [form]: text } }));
   const rest = fc.constantFrom("", "/", "/admin", "/admin/", "/admin/users", "/administer", "/x", "/v1/admin/users");
 
-  test("reaches the service at the rewritten path, and is routed like an internal request for that path", () => {
-    fc.assert(
+  test("reaches the service at the rewritten path, and is routed like an internal request for that path", async () => {
+    await fc.assert(
       fc.property(
         directories,
         fc.option(directories, { nil: undefined }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { planConnections } from "../../../src/plan/connections/connections.ts";
 import { planNetworkPolicies } from "../../../src/plan/connections/network-policies.ts";
@@ -208,8 +208,8 @@ describe("any external hosts and callers", () => {
     });
   });
 
-  it("no route refers to a missing subset, gateway or host, and the gateway distinguishes every host", () => {
-    fc.assert(
+  it("no route refers to a missing subset, gateway or host, and the gateway distinguishes every host", async () => {
+    await fc.assert(
       fc.property(anyCalls, ({ calls, external }) => {
         const { traffic } = planned(calls, external);
         const all = [...traffic.reach, ...traffic.egress];
@@ -237,8 +237,8 @@ describe("any external hosts and callers", () => {
     );
   });
 
-  it("network policies, the gateway's rules and proxy configuration agree on the allowed callers", () => {
-    fc.assert(
+  it("network policies, the gateway's rules and proxy configuration agree on the allowed callers", async () => {
+    await fc.assert(
       fc.property(anyCalls, ({ calls, external }) => {
         const { connections, find } = planned(calls, external);
         const rules = find("AuthorizationPolicy", "istio-egress")?.rules ?? [];

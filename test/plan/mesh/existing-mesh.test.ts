@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   type ExistingMeshInputs,
@@ -132,8 +132,8 @@ test("the webhook resolves a tag to its revision", () => {
 
 describe("a selector", () => {
   const labels = fc.dictionary(fc.constantFrom("a", "b"), fc.constantFrom("1", "2"), { maxKeys: 2 });
-  test("gives opposite results for each operator and its negation", () => {
-    fc.assert(
+  test("gives opposite results for each operator and its negation", async () => {
+    await fc.assert(
       fc.property(labels, fc.constantFrom("a", "b", "c"), (given, key) => {
         const by = (operator: string, values?: string[]) =>
           selects({ matchExpressions: [{ key, operator, ...(values && { values }) }] }, given);

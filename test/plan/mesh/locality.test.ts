@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { istioRoutes } from "../../../src/plan/mesh/routes/istio-routes.ts";
 import { covers, localityProblems } from "../../../src/plan/mesh/routes/locality-checks.ts";
@@ -29,8 +29,8 @@ const shares = fc
 const weights = fc.dictionary(place, shares, { minKeys: 1, maxKeys: 3 });
 
 describe("locality weights", () => {
-  it("a locality covers another exactly if it contains all of its pods", () => {
-    fc.assert(
+  it("a locality covers another exactly if it contains all of its pods", async () => {
+    await fc.assert(
       fc.property(place, place, (wide, narrow) => {
         const all = everywhere.filter((pod) => isIn(pod, narrow)).every((pod) => isIn(pod, wide));
         expect(covers(wide, narrow)).toBe(all);
@@ -38,8 +38,8 @@ describe("locality weights", () => {
     );
   });
 
-  it("are accepted exactly if they sum to 100 and no pod or caller is in two localities, and are passed to Istio unchanged", () => {
-    fc.assert(
+  it("are accepted exactly if they sum to 100 and no pod or caller is in two localities, and are passed to Istio unchanged", async () => {
+    await fc.assert(
       fc.property(weights, (locality) => {
         const once = (places: readonly string[]) =>
           everywhere.every((pod) => places.filter((one) => isIn(pod, one)).length <= 1);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { gatewayRoute } from "../../../src/plan/mesh/routes/gateway-routes.ts";
 import { istioRoutes } from "../../../src/plan/mesh/routes/istio-routes.ts";
@@ -230,8 +230,8 @@ const anyRequest: fc.Arbitrary<Request> = fc.record({
 const total = (shares: Rule["shares"]) => shares.reduce((sum, { percent }) => sum + percent, 0);
 
 describe("any table", () => {
-  it("splits 100 percent in each rule among existing versions, each with its own subset", () => {
-    fc.assert(
+  it("splits 100 percent in each rule among existing versions, each with its own subset", async () => {
+    await fc.assert(
       fc.property(anyVersioned, (service) => {
         const table = tableOf(service);
         const versions = Object.keys(service.versions);
@@ -253,8 +253,8 @@ describe("any table", () => {
     );
   });
 
-  it("refers only to subsets that a DestinationRule defines, and to one host throughout", () => {
-    fc.assert(
+  it("refers only to subsets that a DestinationRule defines, and to one host throughout", async () => {
+    await fc.assert(
       fc.property(anyVersioned, (service) => {
         const { destinations, route } = istioOf(service);
         const defined = destinations.flatMap(({ spec }) => ((spec["subsets"] ?? []) as any[]).map(({ name }) => name));
@@ -268,8 +268,8 @@ describe("any table", () => {
     );
   });
 
-  it("routes each request by the user's first matching rule, and leaves no request unrouted", () => {
-    fc.assert(
+  it("routes each request by the user's first matching rule, and leaves no request unrouted", async () => {
+    await fc.assert(
       fc.property(anyVersioned, anyRequest, (service, request) => {
         const { http } = istioOf(service);
         const index = meant(service, request);

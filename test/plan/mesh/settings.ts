@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type {
   CanarySettings,
   ExternalHost,
@@ -115,7 +115,7 @@ export const anyVersioned: fc.Arbitrary<
         }),
         { nil: undefined },
       ),
-      rest: fc.infiniteStream(fc.nat(100)),
+      rest: fc.iterator(fc.nat(100), { minLength: Infinity }),
     })
     .chain(({ weights, matches, how, mirror, connections, canary }) => {
       const staged = canary !== undefined && names.length > 1 ? aCanary(canary) : undefined;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { shippedRules } from "../../../components/monitoring/alert-rules.ts";
 import {
@@ -63,8 +63,8 @@ describe("the receivers", () => {
     severities: fc.option(fc.subarray([...severities], { minLength: 1 }), { nil: undefined }),
   });
   const receivers = fc.dictionary(fc.stringMatching(/^[a-z][a-z0-9-]{0,10}$/), receiver, { minKeys: 1 });
-  it("are exactly those that accept the alert's severity", () => {
-    fc.assert(
+  it("are exactly those that accept the alert's severity", async () => {
+    await fc.assert(
       fc.property(receivers, fc.constantFrom(...severities), (some, severity) => {
         const wanting = Object.keys(some).filter((name) => some[name]?.severities?.includes(severity) ?? true);
         const got = told({ ...defaults, receivers: some }, { alertname: "A", severity });
@@ -82,8 +82,8 @@ describe("the receivers", () => {
 });
 
 describe("the heartbeat", () => {
-  it("is due at the end of the second group interval after the previous one, never the first", () => {
-    fc.assert(
+  it("is due at the end of the second group interval after the previous one, never the first", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 10, max: 86_400 }), (intervalSeconds) => {
         const [route] = written({ ...whole, deadMansSwitch: { ...deadMansSwitch, intervalSeconds } }).route.routes;
         const group = Number.parseInt(String(route?.["group_interval"]));
@@ -229,7 +229,7 @@ describe("inhibition", () => {
     expect(mutes(source, target)).toBe(muted);
   });
 
-  it("leaves at least one of any set of alerts: no alert inhibits itself, and no two inhibit each other", () => {
+  it("leaves at least one of any set of alerts: no alert inhibits itself, and no two inhibit each other", async () => {
     const label = fc.constantFrom("a", "b", "");
     const names = [...new Set(["ServiceDown", "NodeDown", ...consequences.flatMap(({ of, muted }) => [of, ...muted])])];
     const alert = fc.record({
@@ -240,7 +240,7 @@ describe("inhibition", () => {
       pod: label,
       node: label,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(alert, alert, (one, other) => {
         expect(mutes(one, one)).toBe(false);
         expect(mutes(one, other) && mutes(other, one)).toBe(false);

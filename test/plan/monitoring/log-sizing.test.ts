@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type LogInputs,
@@ -49,9 +49,9 @@ describe("the storage for logs", () => {
     expect(size).toEqual({ mebibytesPerDay: 4096, diskGiB: 14, days: 8, storageGiB: 18 });
   });
 
-  it("fits the recommended volume, and no smaller one", () => {
+  it("fits the recommended volume, and no smaller one", async () => {
     const days = fc.integer({ min: 1, max: 3650 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 1_000_000 }), days, (expectedMiBPerDay, retentionDays) => {
         const { storageGiB } = logSizing(logs({ expectedMiBPerDay, retentionDays }));
         const refused = (size: number) =>

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { prometheusProblems } from "../../../src/plan/monitoring/sizing/prometheus-checks.ts";
 import { estimatedSeries, sizeOf, sizing, sizingText } from "../../../src/plan/monitoring/sizing/sizing.ts";
@@ -97,8 +97,8 @@ describe("the storage for series", () => {
     expect(size.days).toBeCloseTo((8 * 2 ** 30) / (100_000 * 5760 * 1.5), 6);
   });
 
-  it("fits the recommended volume, and no smaller one", () => {
-    fc.assert(
+  it("fits the recommended volume, and no smaller one", async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1000, max: 5_000_000 }),
         fc.integer({ min: 1, max: 400 }),
@@ -114,13 +114,13 @@ describe("the storage for series", () => {
     );
   });
 
-  it("is monotonic in every input", () => {
+  it("is monotonic in every input", async () => {
     const some = fc.record({
       series: fc.integer({ min: 1000, max: 1_000_000 }),
       retentionDays: fc.integer({ min: 1, max: 400 }),
       scrapeIntervalSeconds: fc.integer({ min: 2, max: 120 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(some, ({ series, ...days }) => {
         const of = (more: Partial<typeof days>, count = series) => sizeOf(count, { ...storage, ...days, ...more });
         const defaults = of({});

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { zipkinProblems } from "../../../src/plan/monitoring/logs/zipkin-checks.ts";
 import { heapMiB, memoryFor, spansIn, zipkinEnvironment } from "../../../src/plan/monitoring/logs/zipkin.ts";
@@ -15,8 +15,8 @@ describe("Zipkin's memory", () => {
     expect(spansIn(384)).toBeGreaterThanOrEqual(30_000);
   });
 
-  test("is the stated requirement, and not much more", () => {
-    fc.assert(
+  test("is the stated requirement, and not much more", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1000, max: 10_000_000 }), (spans) => {
         const memory = memoryFor(spans);
         expect(spansIn(memory)).toBeGreaterThanOrEqual(spans);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { alternativesOf, type Field, fieldsOf } from "../../../src/plan/objects/types.ts";
 
 const scalars: Record<string, fc.Arbitrary<unknown>> = {

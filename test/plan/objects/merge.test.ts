@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { merge } from "../../../src/plan/objects/merge.ts";
 import { typeProblems } from "../../../src/plan/objects/type-problems.ts";
@@ -189,8 +189,8 @@ function mappingsIn(value: unknown, type: Field | undefined): [Record<string, un
 describe.each([pod, container])("of any %s", (type) => {
   const any = arbitraryOf(type);
 
-  it("the fields match their types, and so does the merge of two values", () => {
-    fc.assert(
+  it("the fields match their types, and so does the merge of two values", async () => {
+    await fc.assert(
       fc.property(any, any, (ours, theirs) => {
         expect(typeProblems("x", theirs, type)).toEqual([]);
         expect(typeProblems("x", merge(ours, theirs, type), type)).toEqual([]);
@@ -198,8 +198,8 @@ describe.each([pod, container])("of any %s", (type) => {
     );
   });
 
-  it("merging nothing, or the same value again, changes nothing", () => {
-    fc.assert(
+  it("merging nothing, or the same value again, changes nothing", async () => {
+    await fc.assert(
       fc.property(any, any, (ours, theirs) => {
         expect(merge(ours, {}, type)).toEqual(ours);
         expect(merge(ours, ours, type)).toEqual(ours);
@@ -209,8 +209,8 @@ describe.each([pod, container])("of any %s", (type) => {
     );
   });
 
-  it("the inputs are not mutated, and no two alternatives remain", () => {
-    fc.assert(
+  it("the inputs are not mutated, and no two alternatives remain", async () => {
+    await fc.assert(
       fc.property(any, any, (ours, theirs) => {
         const before = structuredClone([ours, theirs]);
         const merged = merge(ours, theirs, type);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { claimRepository, repositoryPort, volumeBackups } from "../../../src/plan/platform/volume-backup.ts";
 import { storageProblems } from "../../../src/plan/platform/storage-checks.ts";
@@ -20,9 +20,9 @@ describe("the backups of a stack", () => {
     expect(backups[2]?.beside).toEqual({ app: "wiki" });
   });
 
-  it("have unique names within the length limit", () => {
+  it("have unique names within the length limit", async () => {
     const name = (max: number) => fc.stringMatching(new RegExp(`^[a-z][a-z0-9]{0,${max - 1}}$`));
-    fc.assert(
+    await fc.assert(
       fc.property(name(50), name(30), fc.integer({ min: 1, max: 20 }), (service, volume, replicas) => {
         const settings = { kind: "StatefulSet" as const, replicas, volumes: { [volume]: { backup: true } } };
         const backups = volumeBackups({ [service]: settings });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { containerRange, needOf, quotaOf, type QuotaInputs } from "../../../src/plan/security/quota.ts";
 import { namespaces } from "../monitoring/scrape-needs.ts";
@@ -96,7 +96,7 @@ describe("the quota", () => {
     expect(quota).toEqual({ pods: 77, cpuMillis: 5000, memoryMiB: 5000, storageGiB: 20, loadBalancers: 1 });
   });
 
-  it("has headroom to roll out everything at once, for any stack", () => {
+  it("has headroom to roll out everything at once, for any stack", async () => {
     const arbitrary = fc.record({
       kind: fc.constantFrom("Deployment" as const, "StatefulSet" as const, "DaemonSet" as const),
       replicas: fc.integer({ min: 1, max: 50 }),
@@ -107,7 +107,7 @@ describe("the quota", () => {
       }),
       volumes: fc.constant({}),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.dictionary(fc.string(), arbitrary), fc.integer({ min: 1, max: 20 }), (services, nodes) => {
         const all = needs(services);
         const need = needOf("apps", all, nodes);

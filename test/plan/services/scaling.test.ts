@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   budgetOf,
@@ -47,11 +47,11 @@ describe("budgetOf", () => {
     expect(budgetOf("DaemonSet", undefined)).toBeUndefined();
   });
 
-  it("allows one eviction but never all at once, for any autoscaled pod count", () => {
+  it("allows one eviction but never all at once, for any autoscaled pod count", async () => {
     const scale = fc
       .tuple(fc.integer({ min: 2, max: 1000 }), fc.nat(1000))
       .map(([minReplicas, more]) => ({ minReplicas, maxReplicas: minReplicas + more }));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom<WorkloadKind>("Deployment", "StatefulSet"),
         scale,

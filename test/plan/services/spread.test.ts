@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { HostSettings, KubeadmSettings } from "../../../src/plan/control-plane/layout/host-settings.ts";
 import { planSpread, type PodHost, podHosts, zonesHold } from "../../../src/plan/services/spread.ts";
@@ -80,39 +80,44 @@ function allowed(
 const zones = fc.array(fc.constantFrom("a", "b", "c"), { minLength: 1, maxLength: 6 });
 
 describe("default hard constraints", () => {
-  it("leave no pod unschedulable for any allowed placement, and spread pods as specified", () => {
-    fc.assert(
-      fc.property(zones, fc.integer({ min: 1, max: 9 }), fc.infiniteStream(fc.nat(1000)), (names, pods, choices) => {
-        const hosts = inZones(...names);
-        const spread = planSpread(pods, {}, hosts);
-        const rules = { hosts: spread.hosts === "hard", zones: spread.zones === "hard" };
-        const on = hosts.map(() => 0);
-        // Each revision is counted separately, so a rollout with a surge pod is the same as a fresh start.
-        for (let pod = 0; pod < pods; pod++) {
-          const places = allowed(on, hosts, rules);
-          expect(places).not.toEqual([]);
-          const place = places[(choices.next().value ?? 0) % places.length] ?? 0;
-          on[place] = (on[place] ?? 0) + 1;
-        }
-        if (rules.hosts) expect(Math.max(...on)).toBe(1);
-        if (rules.zones) {
-          const perZone = [...new Set(names)].map((zone) =>
-            on.filter((_, index) => names[index] === zone).reduce((sum, count) => sum + count, 0),
-          );
-          expect(Math.max(...perZone) - Math.min(...perZone)).toBeLessThanOrEqual(1);
-        }
-      }),
+  it("leave no pod unschedulable for any allowed placement, and spread pods as specified", async () => {
+    await fc.assert(
+      fc.property(
+        zones,
+        fc.integer({ min: 1, max: 9 }),
+        fc.iterator(fc.nat(1000), { minLength: Infinity }),
+        (names, pods, choices) => {
+          const hosts = inZones(...names);
+          const spread = planSpread(pods, {}, hosts);
+          const rules = { hosts: spread.hosts === "hard", zones: spread.zones === "hard" };
+          const on = hosts.map(() => 0);
+          // Each revision is counted separately, so a rollout with a surge pod is the same as a fresh start.
+          for (let pod = 0; pod < pods; pod++) {
+            const places = allowed(on, hosts, rules);
+            expect(places).not.toEqual([]);
+            const place = places[(choices.next().value ?? 0) % places.length] ?? 0;
+            on[place] = (on[place] ?? 0) + 1;
+          }
+          if (rules.hosts) expect(Math.max(...on)).toBe(1);
+          if (rules.zones) {
+            const perZone = [...new Set(names)].map((zone) =>
+              on.filter((_, index) => names[index] === zone).reduce((sum, count) => sum + count, 0),
+            );
+            expect(Math.max(...perZone) - Math.min(...perZone)).toBeLessThanOrEqual(1);
+          }
+        },
+      ),
       { numRuns: 500 },
     );
   });
 
-  it("let any deleted pod be rescheduled, as in a StatefulSet's rollout", () => {
-    fc.assert(
+  it("let any deleted pod be rescheduled, as in a StatefulSet's rollout", async () => {
+    await fc.assert(
       fc.property(
         zones,
         fc.integer({ min: 1, max: 9 }),
         fc.nat(1000),
-        fc.infiniteStream(fc.nat(1000)),
+        fc.iterator(fc.nat(1000), { minLength: Infinity }),
         (names, pods, gone, choices) => {
           const hosts = inZones(...names);
           const spread = planSpread(pods, {}, hosts);

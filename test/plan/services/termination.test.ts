@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readSettings } from "../../../app/src/settings.ts";
 import { planTermination } from "../../../src/plan/services/termination.ts";
@@ -8,8 +8,8 @@ describe("planTermination", () => {
     expect(planTermination(30)).toEqual({ preStopSeconds: 5, drainSeconds: 5, finishSeconds: 19 });
   });
 
-  it("fits into any grace period, with time left for the process to exit", () => {
-    fc.assert(
+  it("fits into any grace period, with time left for the process to exit", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 10, max: 3600 }), (grace) => {
         const { preStopSeconds, drainSeconds, finishSeconds } = planTermination(grace);
         expect(Math.min(preStopSeconds, drainSeconds, finishSeconds)).toBeGreaterThan(0);

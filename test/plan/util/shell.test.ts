@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { asRoot, indent, lines, prelude, putFile, shellQuote, shellText } from "../../../src/plan/util/shell.ts";
 
@@ -14,8 +14,8 @@ const sh = (script: string) => execFileSync("sh", ["-c", script], { encoding: "u
 const text = fc.string({ unit: fc.constantFrom("a", "'", '"', "$", "`", "\\", " ", "\n", "é", "!", "*", "(", "#") });
 
 describe("quoting", () => {
-  it("passes any string as one argument", () => {
-    fc.assert(
+  it("passes any string as one argument", async () => {
+    await fc.assert(
       fc.property(fc.array(text, { maxLength: 5 }), (words) => {
         expect(sh(`for word in ${words.map(shellQuote).join(" ")}; do printf '%s\\0' "$word"; done`)).toBe(
           words.map((word) => `${word}\0`).join(""),
@@ -54,9 +54,9 @@ describe("a script for root", () => {
 });
 
 describe("a file", () => {
-  it("is written verbatim, regardless of its content", () => {
+  it("is written verbatim, regardless of its content", async () => {
     const content = fc.oneof(text, fc.constant("QUORUM_FILE\n$HOME `id`\nQUORUM_FILE_\n"));
-    fc.assert(
+    await fc.assert(
       fc.property(content, (body) => {
         const path = join(directory, "deep/er", "it's a file");
         sh(lines(prelude, putFile(path, "640", body)));

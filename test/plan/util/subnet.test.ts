@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   contains,
@@ -18,8 +18,8 @@ const subnet = fc
   .map(([base, prefix]) => ({ base: base - (base % 2 ** (32 - prefix)), prefix }));
 
 describe("addresses", () => {
-  it("round-trip through formatting and parsing", () => {
-    fc.assert(fc.property(address, (value) => parseAddress(formatAddress(value)) === value));
+  it("round-trip through formatting and parsing", async () => {
+    await fc.assert(fc.property(address, (value) => parseAddress(formatAddress(value)) === value));
   });
 
   it.each(["", "1.2.3", "1.2.3.4.5", "1.2.3.256", "01.2.3.4", "1.2.3.-4", "1.2.3.4/8", "a.b.c.d", " 1.2.3.4", "::1"])(
@@ -31,8 +31,8 @@ describe("addresses", () => {
 });
 
 describe("subnets", () => {
-  it("round-trip through formatting and parsing", () => {
-    fc.assert(
+  it("round-trip through formatting and parsing", async () => {
+    await fc.assert(
       fc.property(subnet, (value) => {
         expect(parseSubnet(formatSubnet(value))).toEqual(value);
       }),
@@ -46,8 +46,8 @@ describe("subnets", () => {
     },
   );
 
-  it("overlap symmetrically, and always if one contains the other's first address", () => {
-    fc.assert(
+  it("overlap symmetrically, and always if one contains the other's first address", async () => {
+    await fc.assert(
       fc.property(subnet, subnet, (a, b) => {
         expect(overlap(a, b)).toBe(overlap(b, a));
         if (contains(a, b.base)) expect(overlap(a, b)).toBe(true);
@@ -63,8 +63,8 @@ describe("subnets", () => {
     expect(formatSubnet(parts[11]!)).toBe("10.244.11.0/24");
   });
 
-  it("lose exactly the addresses of subtracted subnets", () => {
-    fc.assert(
+  it("lose exactly the addresses of subtracted subnets", async () => {
+    await fc.assert(
       fc.property(subnet, fc.array(subnet, { maxLength: 3 }), fc.nat(2 ** 32 - 1), (whole, others, offset) => {
         const left = without(whole, others);
         const asked = [whole.base + (offset % size(whole)), ...others.map(({ base }) => base)];

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:http";
-import { connect, createServer as createHttp2Server } from "node:http2";
+import { connect, createServer as createHttp2Server, type ServerHttp2Stream } from "node:http2";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { keptProxySeries } from "../../../src/plan/mesh/proxy-series.ts";
 import { rootPolicies } from "../../../src/plan/mesh/root-policies.ts";
@@ -104,7 +104,7 @@ describe("a mesh proxy", () => {
 
   beforeAll(async () => {
     const grpc = createHttp2Server();
-    grpc.on("stream", (stream) =>
+    grpc.on("stream", (stream: ServerHttp2Stream) =>
       stream.respond({ ":status": 200, "content-type": "application/grpc", "grpc-status": "14" }, { endStream: true }),
     );
     const web = createServer(({ url }, answer) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseConfig } from "../../../src/config/parse.ts";
 import { collectObjects } from "../../../src/engine/runtime/collect-objects.ts";
@@ -119,7 +119,7 @@ const versionOf = (destination: string) => destination.split(":")[0] ?? "";
 
 test("each traffic setting has its effect at every port and for every client, or a warning says where it has none", async () => {
   await fc.assert(
-    fc.asyncProperty(stacks.map(allowed), async (stack) => {
+    fc.property(stacks.map(allowed), async (stack) => {
       const { shares } = stack.release;
       const model = new TrafficModel(
         (await wavesOf(stack)).flatMap(({ objects }) => objects.map(({ object }) => object)),
@@ -209,7 +209,7 @@ test("while a release replaces another, every client is served, and a new versio
   });
   const release = fc.constantFrom(...releases);
   await fc.assert(
-    fc.asyncProperty(clients, release, release, async (client, from, to) => {
+    fc.property(clients, release, release, async (client, from, to) => {
       const common = {
         ...client,
         protocol: "http",

@@ -45,7 +45,7 @@ async function open(
   return world;
 }
 
-const sequences = drawSequences(10, Number(process.env["QUORUM_SEED"] ?? 1));
+const sequences = await drawSequences(10, Number(process.env["QUORUM_SEED"] ?? 1));
 
 describe.concurrent.each(["direct", "plain"] as const)("%s:", (engine) => {
   for (const [index, sequence] of sequences.entries())

@@ -1,5 +1,5 @@
 import { randomInt } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { InputError } from "../../../src/plan/util/problems.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
@@ -47,7 +47,7 @@ describe.each(["dev", "prod"] as const)("mutated configurations of %s", (stack) 
       const counts = { refused: 0, taken: 0, objects: 0 };
       const distinct = new Map<string, KubeObject>();
       const startedAt = performance.now();
-      const draws = fc.sample(fc.array(mutation, { minLength: 1, maxLength: 4 }), { numRuns: runs, seed });
+      const draws = await fc.sample(fc.array(mutation, { minLength: 1, maxLength: 4 }), { numRuns: runs, seed });
       for (const mutations of draws) {
         const sections = structuredClone(wholeConfig(runnableSections(stack)));
         for (const one of mutations) mutate(sections, one);

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { createServer, request } from "node:http";
-import { connect, createServer as createHttp2Server } from "node:http2";
+import { connect, createServer as createHttp2Server, type ServerHttp2Stream } from "node:http2";
 import { setTimeout as wait } from "node:timers/promises";
 import { beforeAll, describe, expect, it, vi } from "vitest";
 import { appProtocolOf } from "../../../src/plan/services/protocol.ts";
@@ -59,7 +59,7 @@ function pod(name: string, address?: string): Promise<number> {
 /** Serves only HTTP/2 without TLS, like a gRPC server. */
 function grpcPod(): Promise<number> {
   const server = createHttp2Server();
-  server.on("stream", (stream) => {
+  server.on("stream", (stream: ServerHttp2Stream) => {
     stream.respond({ ":status": 200, "content-type": "application/grpc" }, { waitForTrailers: true });
     stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": "0" }));
     stream.end();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Sections } from "../../support/stack-sections.ts";
 
 export type Json = unknown;

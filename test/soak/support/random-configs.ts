@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { InputError } from "../../../src/plan/util/problems.ts";
 import { parseConfig } from "../../../src/config/parse.ts";
@@ -11,7 +11,7 @@ import { kubectl, tryKubectl } from "../../e2e/support/quorum.ts";
 /** Generates valid configurations of a stack on a shared cluster, and dry-runs all their objects on the API server. */
 export async function expectAccepted(count: number, name: string): Promise<void> {
   await withNamespaces(name, async (base) => {
-    for (const sections of fc.sample(validConfig(base), count)) await expectDryRun(sections);
+    for (const sections of await fc.sample(validConfig(base), { numRuns: count })) await expectDryRun(sections);
   });
 }
 
@@ -19,8 +19,8 @@ export async function expectAccepted(count: number, name: string): Promise<void>
 export async function expectMutatedAccepted(count: number, name: string): Promise<void> {
   await withNamespaces(name, async (base) => {
     for (let left = count; left > 0;) {
-      const [sections] = fc.sample(validConfig(base), 1);
-      const mutations = fc.sample(fc.array(mutation, { minLength: 1, maxLength: 3 }), 1)[0] ?? [];
+      const [sections] = await fc.sample(validConfig(base), { numRuns: 1 });
+      const [mutations = []] = await fc.sample(fc.array(mutation, { minLength: 1, maxLength: 3 }), { numRuns: 1 });
       if (sections === undefined) continue;
       const mutated = structuredClone(sections);
       for (const one of mutations) mutate(mutated, one);

@@ -26,6 +26,7 @@ async function compileModules(): Promise<string> {
   });
   const { output } = await build.generate({
     format: "cjs",
+    exports: "named",
     preserveModules: true,
     preserveModulesRoot: packageRoot,
     entryFileNames: "[name].ts",

@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { archivesOf, nameOf, openStore, surplus } from "../../../../components/programs/etcd-care/store.mjs";
 import { fileSum } from "../../../../components/programs/etcd-care/programs.mjs";
@@ -69,8 +69,8 @@ describe("retention", () => {
   );
   const keep = fc.record({ last: fc.integer({ min: 1, max: 40 }), days: fc.integer({ min: 0, max: 60 }) });
 
-  it("never removes the latest archives, regardless of age", () => {
-    fc.assert(
+  it("never removes the latest archives, regardless of age", async () => {
+    await fc.assert(
       fc.property(archives, keep, (all, kept) => {
         const gone = new Set(surplus(all, kept, now));
         for (const each of all.slice(0, Math.max(1, kept.last))) expect(gone.has(each)).toBe(false);
@@ -78,8 +78,8 @@ describe("retention", () => {
     );
   });
 
-  it("keeps one archive per day within the retention period, and none beyond it", () => {
-    fc.assert(
+  it("keeps one archive per day within the retention period, and none beyond it", async () => {
+    await fc.assert(
       fc.property(archives, keep, (all, kept) => {
         const gone = new Set(surplus(all, kept, now));
         const left = all.filter((each) => !gone.has(each));
@@ -91,8 +91,8 @@ describe("retention", () => {
     );
   });
 
-  it("is idempotent", () => {
-    fc.assert(
+  it("is idempotent", async () => {
+    await fc.assert(
       fc.property(archives, keep, (all, kept) => {
         const gone = new Set(surplus(all, kept, now));
         expect(
