@@ -1,4 +1,4 @@
-import { etcdMembers } from "../src/plan/control-plane/layout/index.ts";
+import { etcdMembers, hasOneHost } from "../src/plan/control-plane/layout/index.ts";
 import { imageReference } from "../src/plan/images/index.ts";
 import { namespaceRoleOf, outboundOf, service } from "../src/plan/calls/index.ts";
 import { outboundEntry } from "../src/plan/mesh/routes/index.ts";
@@ -28,7 +28,7 @@ export function policyFacts(config: Config, stack: string): PolicyFacts {
     trustsNamed: images.trustsNamed,
     pinnedTags: Object.keys(images.catalog).map((name) => imageReference(images.catalog, name, images.mirror)),
     etcd: membersOf(controlPlane),
-    hasOneHost: controlPlane.mode === "kubeadm" && Object.keys(controlPlane.hosts).length === 1,
+    hasOneHost: hasOneHost(controlPlane),
     etcdBackup: etcdJobs?.backup && { ...etcdJobs.backup, encrypted: etcdJobs.backup.recipients.length > 0 },
     restoreDrill: etcdJobs?.drill.enabled ?? false,
     volumeBackup: backup,

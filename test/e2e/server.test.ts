@@ -115,8 +115,12 @@ test("staging shares the server, with its own database, and production fails no 
 test("with backups and a receiver, someone is notified, and a dropped table comes back", async () => {
   await shop.release("first");
   await shop.addBackups();
-  for (const command of [up, fromGuide("alert test"), up, fromGuide("quorum status")])
+  await shop.addDeadMansSwitch();
+  // The test's bucket lacks the guide's versioning, so this is deserved.
+  expect.soft(warningsIn(await shop.shown(up))).toEqual([expect.stringContaining("can destroy the backups")]);
+  for (const command of [fromGuide("alert test"), up, fromGuide("quorum status")])
     expect.soft(warningsIn(await shop.shown(command)), command).toEqual([]);
+  await expect.poll(() => internet.notifications.join("\n"), certificateWait).toMatch(/^\/heartbeat /m);
   expect(internet.notifications.join("\n")).toMatch(/^\/slack .*test/im);
   expect(await shop.shown(fromGuide("CREATE TABLE trial"))).toMatch(/count \n-+\n +1000\n/);
   await expectOrders(50);

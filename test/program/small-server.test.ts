@@ -54,7 +54,8 @@ it("the platform leaves a server of 2 cores and 4 GiB room for an app, its rollo
   // Its disk holds all claims, but no second copy of a full database.
   expect(capacity).toMatchObject({
     problems: [],
-    warnings: [expect.stringMatching(/^a restore drill copies up to 10 GiB/)],
+    warnings: capacity.outlook,
+    outlook: [expect.stringMatching(/^a restore drill copies up to 10 GiB/)],
   });
   expect(hostScripts({ settings, plan })[0]?.script).toMatch(
     /name: kube-scheduler\s+resources:\s+requests:\s+cpu: 25m/,

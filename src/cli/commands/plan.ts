@@ -96,7 +96,7 @@ export async function plan(argv: string[]): Promise<number> {
     for (const warning of [...policyEnforcerWarnings(controlPlane), ...hostServiceWarnings(config), ...missing])
       printToStderr(`warning: ${warning}`);
     printLine(json ? JSON.stringify(document(), null, 2) : page().trimEnd());
-    reportCapacity(run, capacity);
+    reportCapacity(run, capacity && { ...capacity, outlook: [] });
     return 0;
   }
   const before = await planAt(base, options);

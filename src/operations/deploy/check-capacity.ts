@@ -54,10 +54,10 @@ export async function refuseOversized(run: Run, objects: readonly DesiredObject[
   if (((await compare("file"))?.problems ?? []).length > 0) reportCapacity(run, await compare("ssh"));
 }
 
-/** Prints the warnings. @throws with the problems, from edition 4 on */
+/** Prints the warnings, without the outlook. @throws with the problems, from edition 4 on */
 export function reportCapacity({ stack, log }: Pick<Run, "stack" | "log">, capacity: Capacity | undefined): void {
-  const { problems = [], warnings = [], diskWarnings = [] } = capacity ?? {};
-  for (const warning of warnings) {
+  const { problems = [], warnings = [], diskWarnings = [], outlook = [] } = capacity ?? {};
+  for (const warning of warnings.filter((text) => !outlook.includes(text))) {
     const line = `warning: ${warning}`;
     log(diskWarnings.includes(warning) ? line : asAdvice(line));
   }

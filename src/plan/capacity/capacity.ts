@@ -23,6 +23,8 @@ export interface Capacity {
   readonly warnings: readonly string[];
   /** The warnings about disks that can fill up, which endangers data. */
   readonly diskWarnings?: readonly string[] | undefined;
+  /** Those of `warnings` that only `plan` prints: they assume full volumes, and an alert says when they come true. */
+  readonly outlook?: readonly string[] | undefined;
 }
 
 const units = {
@@ -74,6 +76,7 @@ export function compareCapacity(
     problems: parts.flatMap(({ problems = [] }) => problems),
     warnings: parts.flatMap(({ warnings = [] }) => warnings),
     diskWarnings: disks.warnings,
+    outlook: disks.outlook,
   };
 }
 
@@ -168,6 +171,7 @@ function compareClaims(
   const ofDrills = copy > 0 && requested + copy > forDrills ? [partial] : [];
   return {
     rows: [{ resource: "diskGiB", requested, available, oneHostLost }],
+    outlook: shortage === undefined ? ofDrills : [],
     warnings:
       shortage === undefined
         ? ofDrills

@@ -8,6 +8,7 @@ import type { StackConfig } from "../load-config.ts";
 import type { StackContext } from "../context.ts";
 import type { Platform } from "../platform.ts";
 import { partArgs } from "./part-args.ts";
+import { hasOneHost } from "../../plan/control-plane/layout/index.ts";
 import { mapValues } from "../../plan/util/index.ts";
 import { adviseForProduction } from "../advise.ts";
 
@@ -16,8 +17,11 @@ export function createAlerting(context: StackContext, platform: Platform): void 
   const { config, provider } = context;
   const { alertmanager } = config.monitoring;
   const kind = stackKind(config);
-  const warnings = [...alertmanagerWarnings(config.monitoring, kind), ...availabilityWarnings(config.monitoring, kind)];
-  adviseForProduction(warnings);
+  const availability = availabilityWarnings(config.monitoring, {
+    ...kind,
+    hasOneHost: hasOneHost(config.controlPlane),
+  });
+  adviseForProduction([...alertmanagerWarnings(config.monitoring, kind), ...availability]);
   if (!alertmanager.enabled) return;
   const { deadMansSwitch } = alertmanager;
   new Alertmanager(

@@ -30,3 +30,4 @@ export * from "./requirements.ts";
 export * from "./topology.ts";
 export { compareVersions, minorOf, parseVersion, type Version } from "./kubernetes-versions.ts";
 export { internalApiName, internalEndpoint, printKubeconfig, rereadKubeconfig } from "./internal-endpoint.ts";
+export { hasOneHost } from "./one-host.ts";

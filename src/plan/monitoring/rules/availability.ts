@@ -9,13 +9,14 @@ const key = "quorum:monitoring";
 
 /**
  * Warnings for components with a single replica: what is lost while it is down, as in each rollout and after a host
- * failure. There are none for local hosts, for tenants, and for stacks without receivers of alerts.
+ * failure. There are none for local hosts, for a single host, which both replicas would fail with, for tenants,
+ * and for stacks without receivers of alerts.
  */
 export function availabilityWarnings(
   { prometheus, alertmanager, fromOwner = false }: AvailabilityOptions,
-  { local }: { readonly local: boolean },
+  { local, hasOneHost = false }: { readonly local: boolean; readonly hasOneHost?: boolean },
 ): string[] {
-  if (local || fromOwner || alertmanager.unattended) return [];
+  if (local || hasOneHost || fromOwner || alertmanager.unattended) return [];
   return [
     ...(prometheus.enabled && prometheus.replicas === 1
       ? [`${key}.prometheus.replicas is 1: while that server is down, there are no metrics and no alerts; set it to 2`]

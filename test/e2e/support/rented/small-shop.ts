@@ -132,6 +132,11 @@ git init --quiet && npm install -D ${archive ?? (await packageArchive())}`);
     await this.setSecrets("prod", 4);
   }
 
+  async addDeadMansSwitch(): Promise<void> {
+    this.addKeys("deadMansSwitch:");
+    await this.shown(`echo http://hooks.example.com/heartbeat | ${fromGuide("deadMansSwitch.url")}`);
+  }
+
   /** @param count of the guide's commands: the first three set the backup's secrets, and the fourth that of the receiver */
   async setSecrets(stack = "prod", count = 3): Promise<void> {
     const values = ["password-of-the-test-backups", storeKey, storeKey, "http://hooks.example.com/slack"];

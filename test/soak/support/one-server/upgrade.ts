@@ -42,6 +42,7 @@ export function upgradeSteps(step: Step, { fixture: { shop, site }, server }: St
 
   step("after part 2 of the guide, its commands print no warning", async () => {
     shop.edit({ policy: undefined });
+    await shop.addDeadMansSwitch();
     await shop.commit();
     for (const command of ["quorum up", "quorum status", "alert test"].map(fromGuide))
       expect(warningsIn(await shop.shown(command)), command).toEqual([]);
