@@ -165,7 +165,7 @@ const rules: Readonly<Record<string, (outcome: Outcome) => Problems>> = {
     const isOfDatabase = settings["web.calls"] === "db";
     if (
       run?.line === "up" &&
-      / is deployed/.test(run.text) &&
+      / is deployed|^nothing to change/m.test(run.text) &&
       isOfDatabase &&
       version &&
       !after.schema.includes(version)
