@@ -41,6 +41,18 @@ it.each([
   expect(JSON.stringify([app.sections, app.said])).not.toContain(value);
 });
 
+it.each([[[]], [[".env.production"]]])(
+  "a public variable that is built from a secret stays one, with --env-file %j",
+  (envFiles) => {
+    const untracked = {
+      ".env.production": "API_TOKEN=0123456789abcdef\nVITE_API=https://api.example.com/${API_TOKEN}\n",
+    };
+    const { sections, said } = built({ Dockerfile: dockerfile("ARG VITE_API") }, untracked, { envFiles });
+    expect(JSON.stringify(sections)).not.toContain("0123456789abcdef");
+    expect(said).toContain("its build needs VITE_API");
+  },
+);
+
 it("a declared argument gets a plain value of an env file, but not one that Compose writes for the container", () => {
   const web = { build: ".", env_file: "app.env", environment: { NODE_ENV: "production", VITE_TITLE: "Shop" } };
   const compose = JSON.stringify({ services: { web, worker: { build: ".", command: "node worker.js" } } });

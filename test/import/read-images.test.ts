@@ -99,6 +99,15 @@ describe("an image that cannot be read", () => {
     expect([...facts].map(([, { user }]) => user)).toEqual(["7", "8"]);
     expect([digests.size, problems]).toEqual([0, []]);
   });
+
+  it("takes an image for one of this machine only if its registry says that it has none", async () => {
+    const here = () => Promise.resolve({ config: {}, history: [], layers: [], platforms: [] });
+    const localOf = async (from: typeof open) =>
+      (await readImages([{ image: "only-here:1", users: [] }], { open: from, here, cache: temporaryDirectory() }))
+        .local;
+    expect(await localOf(open)).toEqual(new Set(["only-here:1"]));
+    expect(await localOf(() => Promise.reject(new Error("(ENOTFOUND)")))).toEqual(new Set());
+  });
 });
 
 describe("the user of an image", () => {

@@ -32,7 +32,8 @@ export function environmentOf(
     values[key] = password ?? value;
     parts[key] = password === undefined ? partsOf(value, marked) : [{ text: password }];
   };
-  const unlessPrivate = (key: string, value: string) => (project.isPrivate(key, value) ? undefined : value);
+  const unlessPrivate = (key: string, value: string, beside?: Variables) =>
+    project.isPrivate(key, value, beside) ? undefined : value;
   const marked = new Map(pairsOf(keysIn(project.marked, name)["environment"]));
   const own = pairsOf(keys["environment"]).map(([key, written]) => {
     const value = written ?? valueOf(variables, key);
@@ -53,7 +54,7 @@ export function environmentOf(
     inGit = { ...inGit, ...ofClone.values };
     for (const line of file.invalidLines) report(name, invalidLine(path, line));
     for (const [key, value] of Object.entries(file.values))
-      set(key, value, valueOf(inGit, key) === value ? value : unlessPrivate(key, value));
+      set(key, value, valueOf(inGit, key) === value ? value : unlessPrivate(key, value, { ...values, ...file.values }));
     for (const reference of [...file.references.values()].flat())
       if (reference.value === undefined)
         report(name, `${path} refers to {}, but no value is set, so it is empty there`, reference.name);

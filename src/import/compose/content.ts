@@ -7,7 +7,15 @@ import type { Report } from "../project/todos.ts";
 import { type ComposeFile, isTypedMap, stringsOf, type TypedMap } from "./compose-file.ts";
 import { type Fill, loadProject } from "./compose-parts.ts";
 import { type EnvFile, invalidLine, readEnvFile } from "./env-file.ts";
-import { isPlain, isSecretName, isWithheld, looksSecret, markPrivate, withOwnMarks } from "./private-values.ts";
+import {
+  containsSecret,
+  isPlain,
+  isSecretName,
+  isWithheld,
+  looksSecret,
+  markPrivate,
+  withOwnMarks,
+} from "./private-values.ts";
 import { listIn, projectVariables } from "./project-variables.ts";
 import { isRequested } from "./services.ts";
 import { variableAdvice } from "./variable-advice.ts";
@@ -33,8 +41,8 @@ export interface FilledContent {
   readonly generated: Variables;
   /** The names of the app and of its services. */
   readonly appNames: readonly string[];
-  /** Whether a variable has a value that must stay out of committed files. */
-  readonly isPrivate: (name: string, value: string) => boolean;
+  /** Whether a variable has a value that must stay out of committed files. @param beside the other variables of its file */
+  readonly isPrivate: (name: string, value: string, beside?: Variables) => boolean;
 }
 
 export interface ContentInputs {
@@ -81,13 +89,16 @@ export function filledContent(compose: ComposeFile, files: ProjectFiles, inputs:
     basename(files.directory),
     ...Object.keys(services),
   ];
-  const isSetting = (name: string, value: string): boolean =>
+  const isSetting = (name: string, value: string, beside: Variables = {}): boolean =>
     plain.includes(name) ||
     isPlain(name, value, Object.keys(services)) ||
     isKnownSetting(name, value, appNames) ||
-    (isPublicVariable(name) && !looksSecret(name, value) && !isWithheld(name, value));
-  const isPrivate = (name: string, value: string): boolean =>
-    !isSetting(name, value) &&
+    (isPublicVariable(name) &&
+      !looksSecret(name, value) &&
+      !isWithheld(name, value) &&
+      !containsSecret(value, Object.entries({ ...variables, ...beside })));
+  const isPrivate = (name: string, value: string, beside?: Variables): boolean =>
+    !isSetting(name, value, beside) &&
     !isDefault(name, value) &&
     ![committed, ...ofIncluded].some((values) => valueOf(values, name) === value);
   const marked = load((part, scope, { file }) => {

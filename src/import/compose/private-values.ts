@@ -24,6 +24,16 @@ export const looksSecret = (name: string, value: string): boolean =>
   (isSecretName(name) || /SECRET|PRIVATE|SERVICE_ROLE/.test(name) || hasCredentials(value)) &&
   !isPlain(name, value, []);
 
+/** A shorter secret is part of many values by chance. */
+const minSecretLength = 4;
+
+/** Whether a value has that of a variable with a secret's name in it. */
+export const containsSecret = (value: string, variables: Iterable<readonly [string, string]>): boolean =>
+  [...variables].some(
+    ([name, secret]) =>
+      isSecretName(name) && secret.length >= minSecretLength && !isPlain(name, secret, []) && value.includes(secret),
+  );
+
 /** Stands for a value of this machine that a stack must not get. */
 export const withheldValue = (name: string, variant: "unset" | "other" = "unset"): string => `${variant}-${name}`;
 

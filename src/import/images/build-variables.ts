@@ -64,12 +64,13 @@ export function withBuildVariables({ name, keys }: ComposeService, sources: Sour
     ...environment((user) => withoutKeys(user.keys, "environment")),
     ...environment((user) => user.keys).filter(([variable]) => isPublic(variable)),
   ]);
+  const known = Object.fromEntries([...found].map(([variable, { value = "" }]) => [variable, value]));
   const args: Record<string, string> = {};
   for (const [variable, { value, isPlain = false }] of found) {
     if (variable in build.args || value === "" || !(isPublic(variable) || declared.includes(variable))) continue;
     if (!declared.includes(variable) && value !== undefined && context.copied[variable] === value) continue;
     if (value !== undefined && looksSecret(variable, value)) report(name, ofSecret(isPublic(variable)), variable);
-    else if (value === undefined || (!isPlain && project.isPrivate(variable, value)))
+    else if (value === undefined || (!isPlain && project.isPrivate(variable, value, known)))
       report(name, withoutValue, variable);
     else args[variable] = value;
     if (isPublic(variable) && !usableArguments(dockerfile).includes(variable))

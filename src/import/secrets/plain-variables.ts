@@ -1,7 +1,7 @@
 import { list } from "../../plan/util/index.ts";
 import { environmentOf } from "../compose/compose-environment.ts";
 import { type FilledContent, keysIn } from "../compose/content.ts";
-import { hasCredentials, isSecretName } from "../compose/private-values.ts";
+import { containsSecret, hasCredentials, isSecretName } from "../compose/private-values.ts";
 import { listIn } from "../compose/project-variables.ts";
 import { referencesIn, valueOf } from "../compose/variables.ts";
 import { argumentsOf } from "../images/builds.ts";
@@ -20,9 +20,6 @@ interface ChosenApp {
   readonly services: readonly Service[];
   readonly files: ProjectFiles;
 }
-
-/** A shorter secret is part of many values by chance. */
-const minSecretLength = 4;
 
 /**
  * The variables that may be written to the stack file although Git does not have their values: those of `--plain`, else the answer in a
@@ -80,8 +77,7 @@ function objectionTo(name: string, variables: readonly Variable[]): string | und
   const values = variables.flatMap((variable) => (variable.name === name ? variable.value : []));
   if (values.length === 0) return "the app has no variable with that name";
   if (isSecretName(name)) return "that is the name of a secret, which must not be committed";
-  const secrets = variables.filter((other) => isSecretName(other.name) && other.value.length >= minSecretLength);
-  const hasSecret = (value: string): boolean =>
-    hasCredentials(value) || secrets.some((other) => value.includes(other.value));
+  const all = variables.map((other) => [other.name, other.value] as const);
+  const hasSecret = (value: string): boolean => hasCredentials(value) || containsSecret(value, all);
   return values.some(hasSecret) ? "its value contains a secret, which must not be committed" : undefined;
 }
