@@ -1,4 +1,5 @@
 import type { Server } from "node:http";
+import { Server as Listener } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { FastifyInstance } from "fastify";
 import type { Lifecycle } from "./server.ts";
@@ -30,11 +31,12 @@ export function exitOnSignal(
   }
 
   async function close(): Promise<void> {
-    const closed = app.close();
+    // Only the listener: in Node 26, the HTTP server's close also ends a connection whose first request is on its way.
+    const closed = new Promise((resolve) => Listener.prototype.close.call(app.server, resolve));
     // Connections without any request would keep the server open.
     await Promise.race([closed, requests.ended()]);
     app.server.closeAllConnections();
-    await closed;
+    await app.close();
   }
 
   async function shutDown(signal: NodeJS.Signals): Promise<void> {
