@@ -43,6 +43,9 @@ export async function sendRequest(url: string, request: HttpRequest = {}): Promi
   try {
     return await fetch(url, { ...request, body, duplex: "half" } as RequestInit);
   } catch (error) {
+    // The server may have closed a kept connection just before.
+    const isRead = ["GET", "HEAD"].includes(request.method ?? "GET");
+    if (isRead && reasonOf(error) === "UND_ERR_SOCKET") return follow(new URL(url), request, maxRedirects);
     if (!isUntrusted(reasonOf(error))) throw error;
     needsOtherCas = true;
     return sendRequest(url, request);
