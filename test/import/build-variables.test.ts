@@ -91,7 +91,7 @@ it("production gets no public value of development through Compose", () => {
   expect(JSON.stringify(todos)).toContain("its build needs VITE_API");
 });
 
-it("a committed file that the build copies needs no argument, and PUBLIC_ means nothing without a package.json", () => {
+it("a committed file that the build copies needs no argument, and PUBLIC_ means nothing to other frameworks", () => {
   const files = { Dockerfile: dockerfile(), ".env.production": `VITE_API=${url}` };
   const { args, said } = built(files, { "prod.env": "PUBLIC_KEY=abc" }, { envFiles: ["prod.env"] });
   expect([args, /its build|must declare/.test(said)]).toEqual([undefined, false]);
@@ -105,6 +105,14 @@ it.each([
   ["FROM a AS first\r\nARG A\r\nFROM a\r\nRUN b", []],
 ])("%j can read the arguments %j", (text, names) => {
   expect(usableArguments(text)).toEqual(names);
+});
+
+it("SvelteKit's PUBLIC_ variables reach the build", () => {
+  const files = {
+    Dockerfile: dockerfile("ARG PUBLIC_API"),
+    "package.json": '{ "devDependencies": { "@sveltejs/kit": "2" } }',
+  };
+  expect(built(files, { ".env.production": `PUBLIC_API=${url}` }).args).toEqual({ PUBLIC_API: url });
 });
 
 it("up warns until the Dockerfile has the line that it names", () => {

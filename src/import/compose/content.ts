@@ -1,5 +1,4 @@
 import { basename } from "node:path/posix";
-import { isPublicVariable } from "../../plan/images/index.ts";
 import { mapValues } from "../../plan/util/index.ts";
 import { isKnownSetting } from "../../system/plain-settings.ts";
 import type { ProjectFiles } from "../project/project-files.ts";
@@ -7,15 +6,7 @@ import type { Report } from "../project/todos.ts";
 import { type ComposeFile, isTypedMap, stringsOf, type TypedMap } from "./compose-file.ts";
 import { type Fill, loadProject } from "./compose-parts.ts";
 import { type EnvFile, invalidLine, readEnvFile } from "./env-file.ts";
-import {
-  containsSecret,
-  isPlain,
-  isSecretName,
-  isWithheld,
-  looksSecret,
-  markPrivate,
-  withOwnMarks,
-} from "./private-values.ts";
+import { isForPages, isPlain, isSecretName, markPrivate, suitsPages, withOwnMarks } from "./private-values.ts";
 import { listIn, projectVariables } from "./project-variables.ts";
 import { isRequested } from "./services.ts";
 import { variableAdvice } from "./variable-advice.ts";
@@ -89,14 +80,12 @@ export function filledContent(compose: ComposeFile, files: ProjectFiles, inputs:
     basename(files.directory),
     ...Object.keys(services),
   ];
+  const manifest = files.text("package.json");
   const isSetting = (name: string, value: string, beside: Variables = {}): boolean =>
     plain.includes(name) ||
     isPlain(name, value, Object.keys(services)) ||
     isKnownSetting(name, value, appNames) ||
-    (isPublicVariable(name) &&
-      !looksSecret(name, value) &&
-      !isWithheld(name, value) &&
-      !containsSecret(value, Object.entries({ ...variables, ...beside })));
+    (isForPages(name, manifest) && suitsPages(name, value, { ...variables, ...beside }));
   const isPrivate = (name: string, value: string, beside?: Variables): boolean =>
     !isSetting(name, value, beside) &&
     !isDefault(name, value) &&

@@ -1,3 +1,4 @@
+import { isPublicVariable } from "../../plan/images/index.ts";
 import { mapValues, secretIn, secretName } from "../../plan/util/index.ts";
 import { isTypedMap, type Typed } from "./compose-file.ts";
 
@@ -34,10 +35,18 @@ export const containsSecret = (value: string, variables: Iterable<readonly [stri
       isSecretName(name) && secret.length >= minSecretLength && !isPlain(name, secret, []) && value.includes(secret),
   );
 
+/** Whether an app's framework writes a variable into its pages. Other programs use `PUBLIC_` too, as in PUBLIC_DSN. @param manifest its package.json */
+export const isForPages = (name: string, manifest = ""): boolean =>
+  isPublicVariable(name) && (!name.startsWith("PUBLIC_") || /"(@sveltejs\/kit|astro)"/.test(manifest));
+
+/** Whether such a variable's value may be committed. @param others the variables that it may be built from */
+export const suitsPages = (name: string, value: string, others: Readonly<Record<string, string>>): boolean =>
+  !looksSecret(name, value) && !isWithheld(name, value) && !containsSecret(value, Object.entries(others));
+
 /** Stands for a value of this machine that a stack must not get. */
 export const withheldValue = (name: string, variant: "unset" | "other" = "unset"): string => `${variant}-${name}`;
 
-export const isWithheld = (name: string, value: string): boolean =>
+const isWithheld = (name: string, value: string): boolean =>
   value === withheldValue(name) || value === withheldValue(name, "other");
 
 /** Whether a value may be written to a stack file although Git does not have it: a boolean, a small number, or the name of a service. */

@@ -1,12 +1,12 @@
 import { join } from "node:path/posix";
-import { isPublicVariable, usableArguments } from "../../plan/images/index.ts";
+import { usableArguments } from "../../plan/images/index.ts";
 import { withoutKeys } from "../../plan/util/index.ts";
 import { environmentOf } from "../compose/compose-environment.ts";
 import type { TypedMap } from "../compose/compose-file.ts";
 import type { FilledContent } from "../compose/content.ts";
 import { readEnvFile } from "../compose/env-file.ts";
 import { isNamedFor } from "../compose/env-file-names.ts";
-import { isPrivate, looksSecret } from "../compose/private-values.ts";
+import { isForPages, isPrivate, looksSecret, suitsPages } from "../compose/private-values.ts";
 import type { ComposeService } from "../compose/services.ts";
 import type { Variables } from "../compose/variables.ts";
 import type { ProjectFiles } from "../project/project-files.ts";
@@ -43,10 +43,8 @@ export function withBuildVariables({ name, keys }: ComposeService, sources: Sour
   if (build === undefined || isForCode(keys)) return keys;
   const dockerfile = dockerfileOf(keys, files);
   const declared = argumentNamesOf(dockerfile);
-  // Programs of other languages have such names too, as in PUBLIC_KEY.
-  const hasPackages = files.text(join(build.context, "package.json")) !== undefined;
-  const isPublic = (variable: string): boolean =>
-    isPublicVariable(variable) && (!variable.startsWith("PUBLIC_") || hasPackages || declared.includes(variable));
+  const manifest = files.text(join(build.context, "package.json"));
+  const isPublic = (variable: string): boolean => isForPages(variable, manifest);
   const environment = (of: (service: ComposeService) => TypedMap): [string, Found][] =>
     users.flatMap((user) => {
       const { values, parts } = environmentOf({ ...user, keys: of(user) }, project, { files, report: () => undefined });
@@ -69,8 +67,9 @@ export function withBuildVariables({ name, keys }: ComposeService, sources: Sour
   for (const [variable, { value, isPlain = false }] of found) {
     if (variable in build.args || value === "" || !(isPublic(variable) || declared.includes(variable))) continue;
     if (!declared.includes(variable) && value !== undefined && context.copied[variable] === value) continue;
+    const isOpen = isPlain || (isPublic(variable) && suitsPages(variable, value ?? "", known));
     if (value !== undefined && looksSecret(variable, value)) report(name, ofSecret(isPublic(variable)), variable);
-    else if (value === undefined || (!isPlain && project.isPrivate(variable, value, known)))
+    else if (value === undefined || (!isOpen && project.isPrivate(variable, value, known)))
       report(name, withoutValue, variable);
     else args[variable] = value;
     if (isPublic(variable) && !usableArguments(dockerfile).includes(variable))
