@@ -45,17 +45,13 @@ const patched = (id, text, replacement, imports = "") => ({
 const binaryTicks = `format?.unit === "bytes" && yAxis.min === 0 && { minInterval: 2 ** Math.ceil(Math.log2(0.3 *
   data.reduce((peak, { values }) => values.reduce((most, [, value]) => Math.max(most, value ?? 0), peak), 4))) }`;
 
-/** Perses 0.52 only has powers of 1,000, in which a limit of 256Mi reads 268.44 MB. */
-const binaryBytes = [
-  patched(/@perses-dev\/core\/dist\/model\/units\/bytes\.js$/, "base: 'decimal'", "base: 'binary'"),
-  patched(
-    /lib\/TimeSeriesChartBase\.js$/,
-    "getFormattedAxis(yAxis,",
-    `getFormattedAxis({ ...yAxis, ...(${binaryTicks}) },`,
-  ),
-];
+const binaryBytes = patched(
+  /lib\/TimeSeriesChartBase\.js$/,
+  "getFormattedAxis(yAxis,",
+  `getFormattedAxis({ ...yAxis, ...(${binaryTicks}) },`,
+);
 
-/** Perses 0.52 has no annotations, and its panel does not pass on the chart's function that changes the options. */
+/** Perses' panel does not pass on the chart's function that changes the options. */
 const releaseMarks = patched(
   /lib\/TimeSeriesChartBase\.js$/,
   "__experimentalEChartsOptionsOverride }, ref) {",

@@ -1,5 +1,5 @@
 import { Box, Typography } from "@mui/material";
-import { ErrorAlert, ErrorBoundary, ToolbarIconButton } from "@perses-dev/components";
+import { ErrorAlert, ErrorBoundary, TimeZoneProvider, ToolbarIconButton } from "@perses-dev/components";
 import type { DashboardResource } from "@perses-dev/core";
 import {
   Dashboard,
@@ -14,6 +14,7 @@ import {
   useInitialRefreshInterval,
   useInitialTimeRange,
   useTimeRange,
+  useTimeZoneParams,
 } from "@perses-dev/plugin-system";
 import { useMemo } from "react";
 import { datasourceOf } from "./datasource.tsx";
@@ -28,7 +29,7 @@ const legends = {
   "& [role=listitem] .MuiListItemText-primary": { fontSize: 12, lineHeight: "20px" },
 };
 
-/** One dashboard. Its variables and time range are in the URL. */
+/** One dashboard. Its variables, time range and time zone are in the URL. */
 export function DashboardView({ dashboard }: { readonly dashboard: PersesDashboard }) {
   const { scrapeIntervalSeconds } = useSite();
   const datasource = useMemo(() => datasourceOf(scrapeIntervalSeconds), [scrapeIntervalSeconds]);
@@ -36,6 +37,7 @@ export function DashboardView({ dashboard }: { readonly dashboard: PersesDashboa
   const resource: DashboardResource = dashboard;
   const range = useInitialTimeRange(duration);
   const refresh = useInitialRefreshInterval(refreshInterval);
+  const { timeZone, setTimeZone } = useTimeZoneParams();
   return (
     <DatasourceStoreProvider dashboardResource={resource} datasourceApi={datasource}>
       <DashboardProviderWithQueryParams initialState={{ dashboardResource: resource, isEditMode: false }}>
@@ -49,7 +51,11 @@ export function DashboardView({ dashboard }: { readonly dashboard: PersesDashboa
                   <Typography color="text.secondary">{display.description}</Typography>
                 </Box>
                 <Zoom />
-                <TimeRangeControls showZoomButtons={false} />
+                <TimeRangeControls
+                  showZoomButtons={false}
+                  timeZone={timeZone}
+                  onTimeZoneChange={({ value }) => setTimeZone(value)}
+                />
               </Box>
               {variables.length > 0 && (
                 <Box sx={{ display: "flex", flexWrap: "wrap", gap: 1, mt: 1.5 }}>
@@ -57,7 +63,9 @@ export function DashboardView({ dashboard }: { readonly dashboard: PersesDashboa
                 </Box>
               )}
               <ErrorBoundary FallbackComponent={ErrorAlert}>
-                <Dashboard />
+                <TimeZoneProvider timeZone={timeZone}>
+                  <Dashboard />
+                </TimeZoneProvider>
               </ErrorBoundary>
             </Box>
           </VariableProviderWithQueryParams>

@@ -1,5 +1,4 @@
-import type { GlobalDatasourceResource } from "@perses-dev/core";
-import type { DatasourceApi } from "@perses-dev/dashboards";
+import type { DatasourceApi, GlobalDatasourceResource } from "@perses-dev/core";
 
 /** The datasource of all panels. */
 export function datasourceOf(scrapeIntervalSeconds: number): DatasourceApi {
