@@ -2,8 +2,10 @@ import { Box, Typography } from "@mui/material";
 import { ErrorAlert, ErrorBoundary, TimeZoneProvider, ToolbarIconButton } from "@perses-dev/components";
 import type { DashboardResource } from "@perses-dev/core";
 import {
+  AnnotationProvider,
   Dashboard,
   DatasourceStoreProvider,
+  PanelFocusProvider,
   VariableList,
   VariableProviderWithQueryParams,
 } from "@perses-dev/dashboards";
@@ -64,7 +66,11 @@ export function DashboardView({ dashboard }: { readonly dashboard: PersesDashboa
               )}
               <ErrorBoundary FallbackComponent={ErrorAlert}>
                 <TimeZoneProvider timeZone={timeZone}>
-                  <Dashboard />
+                  <AnnotationProvider>
+                    <PanelFocusProvider>
+                      <Dashboard />
+                    </PanelFocusProvider>
+                  </AnnotationProvider>
                 </TimeZoneProvider>
               </ErrorBoundary>
             </Box>

@@ -1,4 +1,12 @@
-import { dynamicImportPluginLoader, type PluginModuleResource, type PluginType } from "@perses-dev/plugin-system";
+import {
+  dynamicImportPluginLoader,
+  getPluginModuleCompoundKey,
+  type PluginModuleResource,
+  type PluginType,
+} from "@perses-dev/plugin-system";
+
+/** Perses finds no plugin without one. */
+const version = "1.0.0";
 
 /** Each panel type is loaded when it is first used. */
 export const pluginLoader = dynamicImportPluginLoader([
@@ -13,11 +21,12 @@ export const pluginLoader = dynamicImportPluginLoader([
   plugin("Panel", "Note", () => import("./panels/note.tsx")),
 ]);
 
-function plugin(kind: PluginType, name: string, importPlugin: () => Promise<unknown>) {
+function plugin(kind: PluginType, name: string, importModule: () => Promise<Readonly<Record<string, unknown>>>) {
   const resource: PluginModuleResource = {
     kind: "PluginModule",
-    metadata: { name, version: "" },
+    metadata: { name, version },
     spec: { plugins: [{ kind, spec: { name, display: { name } } }] },
   };
-  return { resource, importPlugin };
+  const key = getPluginModuleCompoundKey({ kind, name, version });
+  return { resource, importPlugin: async () => ({ [key]: (await importModule())[name] }) };
 }
