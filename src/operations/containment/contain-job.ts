@@ -1,8 +1,11 @@
+import { hasReason, isForbidden } from "../../engine/kubernetes/kubectl.ts";
 import { specOf } from "../../engine/kubernetes/live-fields.ts";
 import { overrideOf } from "../../engine/kubernetes/overrides.ts";
+import { getOne } from "../../engine/kubernetes/read-objects.ts";
 import { deleteJob } from "../../engine/planner/failed-jobs.ts";
 import type { KubeObject } from "../../engine/runtime/objects.ts";
-import { isActive, titleOf } from "../jobs/live-runs.ts";
+import { pause } from "../../system/process.ts";
+import { isActive, patch, titleOf } from "../jobs/live-runs.ts";
 import { readMembers, selectMembers } from "../pods/live-app.ts";
 import { type ContainmentRun, removeOverride, sayHowLong, setOverride } from "./write-override.ts";
 
@@ -30,11 +33,30 @@ export async function resumeJob(run: ContainmentRun, name: string): Promise<void
 
 /** Ends the current runs of a job. A deployment that waits for one fails. */
 export async function cancelJob(run: ContainmentRun, name: string, timeoutSeconds: number): Promise<void> {
-  const running = (await readJob(run, name)).filter(isRunning);
+  const objects = await readJob(run, name);
+  const running = objects.filter(isRunning);
   if (running.length === 0) return run.log(`${name} is not running, so nothing has changed`);
   for (const job of running) {
+    if (!objects.some(({ kind }) => kind === "CronJob")) await failJob(run, job, timeoutSeconds);
     await deleteJob(run.kubectl, job, timeoutSeconds);
     run.log(`Job ${titleOf(job)} is cancelled; what it has already changed stays`);
+  }
+}
+
+/** Makes a Job fail by its deadline. Pulumi takes no notice of a Job's deletion, and would go on waiting for it. */
+async function failJob({ kubectl }: ContainmentRun, job: KubeObject, timeoutSeconds: number): Promise<void> {
+  const { name, namespace = "default", uid } = job.metadata;
+  const ends = performance.now() + timeoutSeconds * 1000;
+  try {
+    await patch(kubectl, job, { metadata: { uid }, spec: { activeDeadlineSeconds: 1 } });
+  } catch (error) {
+    // The Job is gone, or the account may only delete it.
+    if (hasReason(error, "NotFound") || hasReason(error, "Conflict") || isForbidden(error)) return;
+    throw error;
+  }
+  for (; performance.now() < ends; await pause(500)) {
+    const present = await getOne(kubectl, "jobs", namespace, name);
+    if (present === undefined || present.metadata["uid"] !== uid || !isActive(present)) return;
   }
 }
 
