@@ -41,6 +41,7 @@ export async function cancelJob(run: ContainmentRun, name: string, timeoutSecond
     await deleteJob(run.kubectl, job, timeoutSeconds);
     run.log(`Job ${titleOf(job)} is cancelled; what it has already changed stays`);
   }
+  run.log("a statement that it has sent to a database may go on, with its locks, until you end it there");
 }
 
 /** Makes a Job fail by its deadline. Pulumi takes no notice of a Job's deletion, and would go on waiting for it. */
