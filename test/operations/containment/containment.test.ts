@@ -157,7 +157,10 @@ test("a rollback that waits for a migration shows its log and how to cancel it, 
   await run("up", 0, stack("2"));
   cluster.hangs = ({ env }) => env["V"] === "3";
   const hint = "end it with npx quorum job cancel migrate --stack qa";
-  expect(await run("up --timeout 70", 1, stack("3"))).toContain(`has been running for 60 s; only if it hangs, ${hint}`);
+  // A pod's start time has whole seconds, and `up` looks at the pod at intervals.
+  expect(await run("up --timeout 70", 1, stack("3"))).toMatch(
+    new RegExp(`has been running for 6[0-2] s; only if it hangs, ${hint}`),
+  );
   cluster.intercept = ({ path }) => (path.endsWith("/log") ? { code: 200, body: "waiting for a lock\n" } : undefined);
   expect(await run("status")).toContain(`${hint}\n  | waiting for a lock`);
   expect(await run("rollback --timeout 5", 1)).toContain(hint);
