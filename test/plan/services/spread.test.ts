@@ -80,6 +80,22 @@ function allowed(
 const zones = fc.array(fc.constantFrom("a", "b", "c"), { minLength: 1, maxLength: 6 });
 
 describe("default hard constraints", () => {
+  /** Places each pod on one of the hosts that the planned spread allows. */
+  function schedule(names: string[], pods: number, choices: Iterator<number>) {
+    const hosts = inZones(...names);
+    const spread = planSpread(pods, {}, hosts);
+    const rules = { hosts: spread.hosts === "hard", zones: spread.zones === "hard" };
+    const on = hosts.map(() => 0);
+    // Each revision is counted separately, so a rollout with a surge pod is the same as a fresh start.
+    for (let pod = 0; pod < pods; pod++) {
+      const places = allowed(on, hosts, rules);
+      expect(places).not.toEqual([]);
+      const place = places[(choices.next().value ?? 0) % places.length] ?? 0;
+      on[place] = (on[place] ?? 0) + 1;
+    }
+    return { hosts, rules, on };
+  }
+
   it("leave no pod unschedulable for any allowed placement, and spread pods as specified", async () => {
     await fc.assert(
       fc.property(
@@ -87,17 +103,7 @@ describe("default hard constraints", () => {
         fc.integer({ min: 1, max: 9 }),
         fc.iterator(fc.nat(1000), { minLength: Infinity }),
         (names, pods, choices) => {
-          const hosts = inZones(...names);
-          const spread = planSpread(pods, {}, hosts);
-          const rules = { hosts: spread.hosts === "hard", zones: spread.zones === "hard" };
-          const on = hosts.map(() => 0);
-          // Each revision is counted separately, so a rollout with a surge pod is the same as a fresh start.
-          for (let pod = 0; pod < pods; pod++) {
-            const places = allowed(on, hosts, rules);
-            expect(places).not.toEqual([]);
-            const place = places[(choices.next().value ?? 0) % places.length] ?? 0;
-            on[place] = (on[place] ?? 0) + 1;
-          }
+          const { rules, on } = schedule(names, pods, choices);
           if (rules.hosts) expect(Math.max(...on)).toBe(1);
           if (rules.zones) {
             const perZone = [...new Set(names)].map((zone) =>
@@ -119,15 +125,7 @@ describe("default hard constraints", () => {
         fc.nat(1000),
         fc.iterator(fc.nat(1000), { minLength: Infinity }),
         (names, pods, gone, choices) => {
-          const hosts = inZones(...names);
-          const spread = planSpread(pods, {}, hosts);
-          const rules = { hosts: spread.hosts === "hard", zones: spread.zones === "hard" };
-          const on = hosts.map(() => 0);
-          for (let pod = 0; pod < pods; pod++) {
-            const places = allowed(on, hosts, rules);
-            const place = places[(choices.next().value ?? 0) % places.length] ?? 0;
-            on[place] = (on[place] ?? 0) + 1;
-          }
+          const { hosts, rules, on } = schedule(names, pods, choices);
           const taken = on.flatMap((count, index) => (count > 0 ? [index] : []));
           const left = taken[gone % taken.length] ?? 0;
           on[left] = (on[left] ?? 0) - 1;
