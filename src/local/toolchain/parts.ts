@@ -109,6 +109,8 @@ const fewInformers: ModulePatch = {
   },
 };
 
+const cloudDnsPackages = "acmedns|akamai|azuredns|clouddns|digitalocean|route53";
+
 const prometheusExporter = "github.com/open-telemetry/opentelemetry-collector-contrib/exporter/prometheusexporter";
 
 export const parts = {
@@ -403,7 +405,7 @@ export const parts = {
     versionFlags: (version) => `-X main.Version=${version}`,
   },
   // The release's own main packages are in modules that no
-  // proxy serves, so these are custom ones; DNS challenges are omitted, with the cloud providers' libraries.
+  // proxy serves, so these are custom ones; the DNS providers that need a cloud's library are omitted.
   "cert-manager": {
     module: "github.com/cert-manager/cert-manager",
     binaries: Object.fromEntries(
@@ -413,9 +415,16 @@ export const parts = {
     patches: [
       {
         module: "github.com/cert-manager/cert-manager",
-        files: {
-          "pkg/issuer/acme/dns/dns.go": "no-dns-solver.go.txt",
-          "pkg/controller/globals/small-libraries.go": "small-libraries.go.txt",
+        files: { "pkg/controller/globals/small-libraries.go": "small-libraries.go.txt" },
+        deletions: {
+          "pkg/issuer/acme/dns/dns.go": [
+            `^\\t"(strings|.*/dns/(${cloudDnsPackages}))"\\n`,
+            // The fields of the providers' constructors, and their values.
+            `^\\t\\w+ +func\\(.*\\*(${cloudDnsPackages})\\.DNSProvider, error\\)\\n`,
+            `^\\t\\t\\t(${cloudDnsPackages})\\.New.*\\n`,
+            "^\\tcanUseAmbientCredentials := .*\\n(?=\\n\\tproviderConfig)",
+            "^\\tcase providerConfig\\.(?!Cloudflare)\\w+ != nil:\\n(\\t\\t.*\\n|\\n)+",
+          ].join("|"),
         },
         edits: {
           "pkg/controller/controller.go": [

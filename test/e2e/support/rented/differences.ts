@@ -38,7 +38,7 @@ export const programDifferences: Partial<Record<ToolchainPartName, string>> = {
     "removes its rules on SIGTERM. It updates its rules in place, as the release delays new connections whenever a pod changes: " +
     `the tests do not see that delay. ${fewInformers}`,
   traefik: "It lacks DNS challenges and the ECS provider, as no module proxy serves all of their libraries.",
-  "cert-manager": "It has custom main packages, as no module proxy serves its own, and lacks DNS challenges.",
+  "cert-manager": `It has custom main packages, as no module proxy serves its own. Of the DNS providers it has only RFC 2136 and Cloudflare, ${buildTime}.`,
   coredns: `It has only the plugins that clusters use, ${buildTime}.`,
   registry: `It has only the storage driver for files, ${buildTime}.`,
   caddy: `It has only the modules that serve the dashboards, ${buildTime}.`,
