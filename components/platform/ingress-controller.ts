@@ -8,7 +8,7 @@ import {
   classLabel,
   controllerOf,
   type IngressControllerArgs,
-  startupRouter,
+  dynamicConfig,
   selector,
   traefikPod,
 } from "./traefik-pod.ts";
@@ -50,7 +50,9 @@ export class IngressController extends pulumi.ComponentResource {
       args.hostService &&
       hostService(`${name}-hosts`, { ...args.hostService, metadata, ports, priorityClassName }, { parent: this });
     const config =
-      args.waitsForRoutes === true ? partConfig(name, metadata, startupRouter, { parent: this }) : undefined;
+      args.waitsForRoutes === true || args.compress === true
+        ? partConfig(name, metadata, dynamicConfig, { parent: this })
+        : undefined;
     const { tenantProxyImage: image } = args;
     const namespaces = [...Object.values(args.served ?? {}), namespace];
     const proxy =

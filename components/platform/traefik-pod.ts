@@ -35,6 +35,8 @@ export interface IngressControllerArgs {
   readonly hostService?: HostServiceArgs | undefined;
   /** Whether a new pod is only ready once it has read the Ingresses. @default it is ready after five seconds */
   readonly waitsForRoutes?: boolean | undefined;
+  /** Whether it compresses text with gzip, except for streams of events. This implies `waitsForRoutes`. @default false */
+  readonly compress?: boolean | undefined;
   /** CIDR ranges of the proxies whose `X-Forwarded-*` headers and PROXY protocol are accepted. @default none */
   readonly trustedProxies?: readonly string[] | undefined;
   /** Whether it serves the Gateway API too, whose CRDs (1.5 or later, standard channel) must then exist. @default false */
@@ -70,11 +72,23 @@ const readingSeconds = 5;
 
 const configDirectory = "/etc/traefik-quorum";
 const startupPath = "/routes-loaded";
+/** Images, archives and streams of events are not among them. */
+const compressedTypes = [
+  ..."html css javascript plain csv markdown xml x-component".split(" ").map((name) => `text/${name}`),
+  ..."javascript json ld+json manifest+json problem+json graphql-response+json xml xhtml+xml rss+xml atom+xml wasm"
+    .split(" ")
+    .map((name) => `application/${name}`),
+  ...["image/svg+xml", "font/ttf", "font/otf"],
+];
 /**
- * A router for the startup probe. Its middleware never acts, but refers to a service that the provider of Ingresses always creates. So the
+ * Traefik's file of routers and middlewares.
+ *
+ * `compress` is there even if no entry point uses it: an old pod that restarts during an update would otherwise serve no route.
+ *
+ * The router is for the startup probe. Its middleware never acts, but refers to a service that the provider of Ingresses always creates. So the
  * router is invalid, and its path returns 404, until that provider's routes are in use.
  */
-export const startupRouter = `http:
+export const dynamicConfig = `http:
   routers:
     routes-loaded:
       entryPoints: [traefik]
@@ -84,13 +98,15 @@ export const startupRouter = `http:
   middlewares:
     routes-loaded:
       errors: { status: ["599"], service: unavailable-service@kubernetesingressnginx }
+    compress:
+      compress: { encodings: [gzip], includedContentTypes: [${compressedTypes.join(", ")}] }
 `;
 
 /** Optional objects that the pod uses. */
 interface PodObjects {
   readonly hosts?: HostService | undefined;
   readonly proxy?: NamespaceProxy | undefined;
-  /** Name of the ConfigMap with `startupRouter`. */
+  /** Name of the ConfigMap with `dynamicConfig`. */
   readonly config?: pulumi.Input<string> | undefined;
 }
 
@@ -188,6 +204,7 @@ function traefikArgs(
     hostService,
     trustedProxies = [],
     gatewayApi,
+    compress,
     gracePeriodSeconds = defaultGraceSeconds,
   }: IngressControllerArgs,
   service: pulumi.Output<string>,
@@ -199,6 +216,7 @@ function traefikArgs(
     `--entryPoints.${name}.transport.lifeCycle.graceTimeOut=${gracePeriodSeconds - drainSeconds - exitSeconds}s`,
     // The timeout would apply to a whole upload or stream.
     `--entryPoints.${name}.transport.respondingTimeouts.readTimeout=0s`,
+    ...(compress === true ? [`--entryPoints.${name}.http.middlewares=compress@file`] : []),
     ...(trustedProxies.length === 0 ? [] : ["forwardedHeaders", "proxyProtocol"]).map(
       (source) => `--entryPoints.${name}.${source}.trustedIPs=${trustedProxies.join(",")}`,
     ),

@@ -23,6 +23,11 @@ export interface ServiceIngressArgs extends Omit<IngressSettings, "basicAuth" | 
   readonly tls?:
     | { readonly secretName?: pulumi.Input<string> | undefined; readonly issuer?: pulumi.Input<string> | undefined }
     | undefined;
+  /**
+   * The `tls` entries of an Ingress, in place of one Secret for all hostnames. Traefik serves the hosts of an entry without a Secret with
+   * any certificate that it has for them. @default by `tls` and `redirectSecretName`
+   */
+  readonly certificates?: readonly { readonly hosts: readonly string[]; readonly secretName?: string }[] | undefined;
   /** Hostnames of an Ingress that get no rule, as the annotation `from-to-www-redirect` redirects them. @default none */
   readonly redirected?: readonly string[] | undefined;
   /** Secret with the certificate of those that are not in `hostname`. @default that of `tls` */
@@ -115,12 +120,13 @@ export class ServiceIngress extends pulumi.ComponentResource {
     const secretName = tls?.secretName ?? derive(serviceName, defaultSecret);
     const unlisted = redirected.filter((host) => !hostnames.includes(host));
     const certificates =
-      redirectSecretName === undefined
+      args.certificates?.map((entry) => ({ ...entry, hosts: [...entry.hosts] })) ??
+      (redirectSecretName === undefined
         ? [{ hosts: [...hostnames, ...unlisted], secretName }]
         : [
             { hosts: hostnames, secretName },
             { hosts: unlisted, secretName: redirectSecretName },
-          ];
+          ]);
     const routed = hostnames.filter((host) => typeof host !== "string" || !redirected.includes(host));
     const specOf = (backend: pulumi.Input<string>) => ({
       ...(tls && { tls: certificates }),

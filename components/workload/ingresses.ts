@@ -2,6 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { namespaceRoleOf, type SecuredPods } from "../../src/plan/calls/index.ts";
 import {
+  certificateEntries,
   gatewayIssuer,
   gatewayListeners,
   hasPatterns,
@@ -16,6 +17,7 @@ import {
 import type { IngressPorts } from "../../src/plan/catalog/index.ts";
 import { type ReachedService, servicePortOf } from "../../src/plan/services/index.ts";
 import { certificate } from "../platform/certificate.ts";
+import { certificateIngress } from "../platform/certificate-ingress.ts";
 import { nameAfter } from "../platform/derive.ts";
 import { Gateway } from "../platform/gateway.ts";
 import type { IngressController } from "../platform/ingress-controller.ts";
@@ -32,6 +34,8 @@ interface IngressService extends ReachedService, SecuredPods {
   readonly migrations?: readonly pulumi.Resource[] | undefined;
   /** The hostnames that only redirect to it. @default none */
   readonly redirected?: readonly string[] | undefined;
+  /** Whether the controller already has a wildcard certificate for its hostnames, so that it orders none. @default false */
+  readonly usesWildcard?: boolean | undefined;
   readonly protocol?: ServiceIngressArgs["protocol"];
   readonly affinitySeconds?: number | undefined;
   readonly ingress?:
@@ -76,6 +80,8 @@ export class Ingresses extends pulumi.ComponentResource {
     const hosts = patternHosts(args.services);
     const gateway = routesOf(args.services).length > 0 ? this.gateway(name, args) : undefined;
     const certified = this.certificates(name, args);
+    const className = args.migrateFrom ?? args.controller?.className ?? args.className;
+    const entries = certificateEntries(args.services);
     for (const [service, { ingress, split, migrations = [], redirected = [], ...ports }] of Object.entries(
       args.services,
     )) {
@@ -94,20 +100,31 @@ export class Ingresses extends pulumi.ComponentResource {
           : { dnsNames, namespace, issuer: tls.issuer, secretName: `${service}.redirect-tls` };
       if (ofRedirect && certified.has(service))
         certificate(`${name}-${ofRedirect.secretName}`, ofRedirect, { parent: this });
+      const { certificates, separate = [], ordersNone = certified.has(service) } = entries.get(service) ?? {};
+      // They come first, so that a new hostname without a certificate never hides those of the others.
+      const loaders = separate.map((entry) =>
+        certificateIngress(
+          entry.secretName,
+          { ...entry, namespace, className, labels: { app: service } },
+          { parent: this },
+        ),
+      );
+      const ready = [...(split?.after ?? []), ...loaders];
       new ServiceIngress(
         service,
         {
           ...ingress,
-          tls: tls && { secretName, issuer: certified.has(service) ? undefined : tls.issuer },
+          tls: tls && { secretName, issuer: ordersNone ? undefined : tls.issuer },
+          certificates,
           redirected,
           redirectSecretName: ofRedirect?.secretName,
-          namespace: split === undefined ? namespace : nameAfter(namespace, split.after),
+          namespace: ready.length === 0 ? namespace : nameAfter(namespace, ready),
           backends: split?.backends,
           canary: split?.canary,
           port: servicePortOf(ports),
           protocol: ports.protocol,
           affinitySeconds: ports.affinitySeconds,
-          className: args.migrateFrom ?? args.controller?.className ?? args.className,
+          className,
           nextClassName: args.migrateFrom === undefined ? undefined : args.controller?.className,
           patterns: hasPatterns(ingress, hosts),
           ...(gateway && { gateway }),
@@ -141,7 +158,8 @@ export class Ingresses extends pulumi.ComponentResource {
    * @returns services whose Ingress needs no certificate of its own
    */
   private certificates(name: string, { namespace, elsewhere, services }: IngressesArgs): ReadonlySet<string> {
-    const byRole = Map.groupBy(Object.entries(services), ([, item]) => namespaceRoleOf(item));
+    const ordering = Object.entries(services).filter(([, { usesWildcard }]) => usesWildcard !== true);
+    const byRole = Map.groupBy(ordering, ([, item]) => namespaceRoleOf(item));
     const certified = [...byRole].flatMap(([role, entries]) => {
       const [first = ""] = entries[0] ?? [];
       return sharedCertificates(Object.fromEntries(entries)).flatMap(({ hostnames, ...shared }) => {

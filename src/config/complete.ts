@@ -96,7 +96,9 @@ export function completeNamespaces(given: z.infer<typeof namespacesSchema>) {
 }
 
 export type NamespaceNames = ReturnType<typeof completeNamespaces>;
-export type Service = ReturnType<typeof completeService>;
+export type Service = ReturnType<typeof completeService> & {
+  readonly ingress?: { readonly tls?: { readonly perHostname?: boolean } | undefined } | undefined;
+};
 export type Job = ReturnType<typeof completeJob> & {
   /** Whether `callRetries` only counts for requests that did not reach the service. */
   readonly callsOnce?: boolean;

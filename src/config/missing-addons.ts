@@ -1,10 +1,11 @@
 import { type ManifestSources, objectsOf } from "../plan/calls/index.ts";
 import { loadBalancersOf, type LoadBalancerSources } from "../plan/cluster/index.ts";
-import { type IngressSources, issuersOf, stackIngresses } from "../plan/ingress/index.ts";
+import { type IngressKeys, type IngressSources, issuersOf, stackIngresses } from "../plan/ingress/index.ts";
 import { list } from "../plan/util/index.ts";
 import type { Config } from "./parse.ts";
 
-interface Stack extends IngressSources, Pick<Config, "ingress" | "mesh" | "loadBalancer" | "ui"> {
+interface Stack extends IngressSources, Pick<Config, "mesh" | "loadBalancer" | "ui"> {
+  readonly ingress: IngressKeys;
   readonly controlPlane: {
     readonly mode: string;
     readonly local?: boolean;

@@ -59,6 +59,7 @@ import { ignoredBackups, rawConfigWarnings } from "./warnings.ts";
 import { withClusterRegistry } from "./cluster-registry.ts";
 import { type MeasuredRequests, measuredRequests } from "../plan/capacity/index.ts";
 import { withoutOwnerTargets, withOwnerDefaults, withSharedMonitoring } from "./shared-monitoring.ts";
+import { completeIngresses } from "./complete-ingresses.ts";
 import { withTenantIngress } from "./tenant-ingress.ts";
 import { respellResources } from "./resource-spelling.ts";
 import { planTraefikPods, type TraefikPods } from "../plan/ingress/index.ts";
@@ -271,6 +272,7 @@ function readSections({ raw, ...own }: OwnKeys, stored: StoredConfig, cluster: C
         images?.unavailable.map(imageName) ?? [],
       ),
       ...(ingress.controller === "traefik" && defaultsOf(edition).surgesIngress && { surges: true }),
+      ...(ingress.controller === "traefik" && defaultsOf(edition).compresses && { compress: ingress.compress ?? true }),
     },
     loadBalancer: section("loadBalancer"),
     registry: section("registry"),
@@ -291,6 +293,9 @@ function readSections({ raw, ...own }: OwnKeys, stored: StoredConfig, cluster: C
     Object.assign(all, withRecordedIstio(all, raw, cluster));
   if (!["images", "controlPlane", "monitoring", "namespaces"].some((name) => wrong.has(name)))
     Object.assign(all, withClusterRegistry(all));
+  // An ephemeral stack has no customers, and should use few of the CA's weekly certificates.
+  if (!["services", "ingress", "namespaces"].some((name) => wrong.has(name)))
+    all.services = completeIngresses(all, defaultsOf(edition).certifiesEachHostname && !raw["ephemeral"]);
   // The monitoring's defaults depend on these sections.
   if (["platform", "images", "ingress", "monitoring", "controlPlane", "namespaces"].some((name) => wrong.has(name)))
     for (const name of ["requestedParts", "monitoring", "scrapeJobs"] satisfies (keyof Sections)[]) wrong.add(name);

@@ -8,6 +8,7 @@ const secrets = [
   "controlPlane.etcd.backup.store.s3.secretAccessKey",
   "images.builds.*.credentials.password",
   "images.pull.*.password",
+  "ingress.acme.dns.token",
   "jobs.*.secrets.env.*",
   "jobs.*.secrets.files.*",
   "monitoring.alertmanager.receivers.*.email.password",

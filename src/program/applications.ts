@@ -17,7 +17,7 @@ import { scrapeAnnotations } from "../plan/monitoring/existing/index.ts";
 import { podHosts, portsOf, visitorPort } from "../plan/services/index.ts";
 import { calleesOf, jobsBefore, jobsBeforeJob, startOrder } from "../plan/jobs/index.ts";
 import { autoscalersOfService, migratedDatabases } from "../plan/workloads/index.ts";
-import { redirectedHostnames, requestedHostname, tlsSecretName } from "../plan/ingress/index.ts";
+import { redirectedHostnames, requestedHostname, tlsSecretName, usesWildcard } from "../plan/ingress/index.ts";
 import { afterJobs } from "../../components/platform/after-jobs.ts";
 import { nameAfter } from "../../components/platform/derive.ts";
 import type { IngressController } from "../../components/platform/ingress-controller.ts";
@@ -285,6 +285,7 @@ function createIngress(
           ...service,
           split: ingressSplit(name, config, workloads),
           redirected: redirectedHostnames(name, config),
+          usesWildcard: usesWildcard(name, config),
           migrations: migrationsOf(name, service),
         })),
         controller,

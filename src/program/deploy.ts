@@ -23,7 +23,14 @@ import { createMonitoring } from "./monitoring/monitoring.ts";
 import { CreatedServices, stackOutputs } from "./outputs.ts";
 import { ObjectPatches } from "./patches.ts";
 import { logInTenant, preparePlainPulumi, selectLocalCluster } from "./plain-pulumi.ts";
-import { createIngressController, createPlatform, createRegistry, createUi, type Platform } from "./platform.ts";
+import {
+  createDnsCertificates,
+  createIngressController,
+  createPlatform,
+  createRegistry,
+  createUi,
+  type Platform,
+} from "./platform.ts";
 import { warnAboutOlderMigrations } from "./preflight/older-migrations.ts";
 import { keepPodsWithData } from "./preflight/pods-with-data.ts";
 import { warnAboutDeniedCalls } from "./preflight/refused-calls.ts";
@@ -128,6 +135,7 @@ async function createObjects(context: StackContext): Promise<Platform> {
   const traffic = createTraffic(context, await createMesh(context, base));
   const platform = createManifestObjects(context, traffic.platform);
   const controller = createIngressController(context, platform);
+  createDnsCertificates(context, platform, controller);
   // A rejected step ends the program, before a Service, an Ingress or a route gives the new version more requests.
   await analyzeCanaries(context);
   const workloads = createApplications(context, platform, controller);

@@ -36,6 +36,8 @@ import { ClusterUi } from "../../components/platform/cluster-ui.ts";
 import { CriticalPods } from "../../components/platform/critical-pods.ts";
 import { GeneratedSecrets } from "../../components/platform/generated-secrets.ts";
 import { Harbor } from "../../components/platform/harbor.ts";
+import { certManagerChart } from "../plan/enums/index.ts";
+import { DnsCertificates } from "../../components/platform/dns-certificates.ts";
 import { grantRoutes, IngressController } from "../../components/platform/ingress-controller.ts";
 import { LocalPath } from "../../components/platform/local-path.ts";
 import { NetworkPolicies } from "../../components/platform/network-policies.ts";
@@ -248,6 +250,19 @@ export function createIngressController(
     },
     { provider },
   );
+}
+
+/** Creates what `quorum:ingress.acme.dns` needs besides its solver. */
+export function createDnsCertificates(
+  { config: { ingress }, provider }: StackContext,
+  { added = {}, nameOf }: Platform,
+  controller: IngressController | undefined,
+): void {
+  if (ingress.acme?.dns === undefined) return;
+  const { dns, issuer } = ingress.acme;
+  const tokenNamespace = added[certManagerChart.namespace] ?? certManagerChart.namespace;
+  const args = { ...dns, issuer, tokenNamespace, namespace: nameOf("ingress"), className: controller?.className };
+  new DnsCertificates("acme-dns", args, { provider });
 }
 
 /** Creates the stack's own registry, if configured. */

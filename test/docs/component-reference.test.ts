@@ -49,6 +49,7 @@ describe("the package's components", () => {
       "ScrapeJobArgs.static_configs.targets",
       "SecretCopiesArgs.copies",
       "SecretCopiesArgs.copies.secrets",
+      "ServiceIngressArgs.certificates.hosts",
       "ServiceIngressArgs.hostname",
     ]);
   });

@@ -46,7 +46,7 @@ const collections = ["calls", "after", "outbound", "writable", "envFrom", "initC
 /** The sections whose values are looked for in the objects. */
 const ofApp = ["quorum:services", "quorum:jobs", "quorum:images", "quorum:patches"];
 /** Fields whose values the objects need not gain: they get another form, are a default, or join an existing rule for the same port. */
-const indirect = /\/(after|before|secure|reason|file|strategy|outbound\/port|generated\/\w+): |\/calls: .*\./;
+const indirect = /\/(after|before|secure|reason|file|strategy|auth-url|outbound\/port|generated\/\w+): |\/calls: .*\./;
 
 function withKeys(file: unknown, example: unknown, key = ""): unknown {
   if (Array.isArray(file) && Array.isArray(example) && collections.includes(key)) {

@@ -34,22 +34,26 @@ async function project() {
     expect(code, text).toBe(expectedCode);
     return text;
   };
-  return { run, ofKind: (kind: string) => cluster.objects.filter((object) => object.kind === kind) };
+  return { run, cluster, ofKind: (kind: string) => cluster.objects.filter((object) => object.kind === kind) };
 }
 
 test("the maintenance page takes the hostname and the certificate of the app, which keeps running", async () => {
-  const { run, ofKind } = await project();
+  const { run, cluster, ofKind } = await project();
   const web = { image: "web", port: 8000 };
   const routeTo = (name: string) => [
     {
       spec: {
         rules: [{ host: "shop.example.com", http: { paths: [{ backend: { service: { name } } }] } }],
-        tls: [{ secretName: "web-tls" }],
+        tls: [{ secretName: `${name}-tls` }],
       },
     },
   ];
   await run("up", { services: { web: { ...web, ingress } } });
+  const data = { "tls.crt": btoa("the certificate"), "tls.key": btoa("its key") };
+  const namespace = ofKind("Ingress")[0]?.metadata.namespace ?? "";
+  cluster.put({ apiVersion: "v1", kind: "Secret", metadata: { name: "web-tls", namespace }, data });
   await run("up", { services: { web, ...exampleOf("docs/apps/maintenance.md")["services"] } });
+  expect(ofKind("Secret").find(({ metadata }) => metadata.name === "maintenance-tls")).toMatchObject({ data });
   expect(ofKind("Ingress")).toMatchObject(routeTo("maintenance"));
   const [page, kept] = ofKind("Deployment");
   expect(kept).toMatchObject({ metadata: { name: "web" }, spec: { replicas: 1 } });

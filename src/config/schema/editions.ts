@@ -76,6 +76,10 @@ export interface EditionDefaults {
   readonly ignoresKeyOrder: boolean;
   /** Whether Pulumi's own `up` reverts what was changed in the cluster. Otherwise it only names that. */
   readonly revertsUnderPulumi: boolean;
+  /** Whether the stack's Traefik compresses responses. */
+  readonly compresses: boolean;
+  /** Whether each hostname of a service at quorum's Traefik gets its own certificate. */
+  readonly certifiesEachHostname: boolean;
 }
 
 const first: EditionDefaults = {
@@ -116,6 +120,8 @@ const first: EditionDefaults = {
   dumpsBeforeMigrations: false,
   ignoresKeyOrder: false,
   revertsUnderPulumi: false,
+  compresses: false,
+  certifiesEachHostname: false,
 };
 const second: EditionDefaults = {
   ...first,
@@ -161,7 +167,13 @@ const fourth: EditionDefaults = {
   hasShortOutput: true,
 };
 const fifth: EditionDefaults = { ...fourth, dumpsBeforeMigrations: true };
-const sixth: EditionDefaults = { ...fifth, ignoresKeyOrder: true, revertsUnderPulumi: true };
+const sixth: EditionDefaults = {
+  ...fifth,
+  ignoresKeyOrder: true,
+  revertsUnderPulumi: true,
+  compresses: true,
+  certifiesEachHostname: true,
+};
 
 /** An edition never changes once it is released: a new default needs a new edition. docs/upgrading.md lists them. */
 const editions = {

@@ -1,4 +1,4 @@
-import { choice, dnsName, flag, integer, label, list, mapping, text } from "./shapes.ts";
+import { choice, dnsName, flag, hostname, integer, label, list, mapping, text, wildcard } from "./shapes.ts";
 import { sharedPages } from "../../plan/enums/index.ts";
 
 const namespace = (example: string) => label("a namespace", example).describe("Its namespace.");
@@ -33,6 +33,10 @@ export const offerSchema = mapping({
     namespace: namespace("ingress"),
     className: text("the name of an IngressClass", "traefik", dnsName, 253).describe("Its IngressClass."),
     issuer: label("the name of a ClusterIssuer", "letsencrypt").optional().describe("Its ClusterIssuer."),
+    dnsZones: list(hostname("example.com"), "DNS zones").optional().describe("The owner's `acme.dns.zones`."),
+    wildcards: list(wildcard("*.preview.example.com"), "wildcards")
+      .optional()
+      .describe("The owner's `acme.dns.wildcards`."),
     httpPort: integer(1, 65_535, 8080).optional().describe("Its port for HTTP. Default: 80."),
     httpsPort: integer(1, 65_535, 8443).optional().describe("Its port for HTTPS. Default: 443."),
     addresses: hostAddresses.describe("With `hostPorts`, all addresses at which it answers."),

@@ -16,7 +16,12 @@ import {
   fields,
   localName,
   subnet,
+  hostname,
+  list,
+  strings,
+  wildcard,
 } from "./shapes.ts";
+import { dnsProviderNames } from "../../plan/enums/index.ts";
 
 /** Whether the stack configures the whole cluster, or creates nothing outside its own namespaces. */
 export const platformSchema = choice(["owned", "shared"]).default("owned");
@@ -53,6 +58,22 @@ export const namespacesSchema = mapping({
   meshAgents: label("a namespace", "istio-cni")
     .default("istio-cni")
     .describe("Namespace of Istio's agents on the nodes."),
+});
+
+const acmeDns = mapping({
+  provider: choice(dnsProviderNames).describe("Host of the zones, by cert-manager's name."),
+  token: text("the provider's secret", "{ secure: unset }", /\S/, 16_384).describe(
+    "Secret that can change the zones: an API token, or what [the provider](docs/apps/certificates.md#providers) has instead.",
+  ),
+  zones: list(hostname("example.com"), "DNS zones")
+    .min(1, { error: "one zone or more; add one, for example [example.com]" })
+    .describe("Zones that the token can change. Other hostnames keep their HTTP-01 challenges."),
+  settings: strings("the provider's settings")
+    .default({})
+    .describe("Other fields of cert-manager's solver for the provider, such as `nameserver`."),
+  wildcards: list(wildcard("*.preview.example.com"), "wildcards")
+    .optional()
+    .describe("Certificates that the stack's Traefik has for ephemeral stacks, which then order none. Default: none."),
 });
 
 export const ingressSchema = mapping({
@@ -116,6 +137,7 @@ export const ingressSchema = mapping({
     caCertificate: pemCertificate
       .optional()
       .describe("CA of the ACME server's own certificate, if it is not a public one."),
+    dns: acmeDns.optional().describe("Gets the certificates of your own zones by DNS-01 challenges. Default: none."),
     checkDns: flag()
       .optional()
       .describe(
@@ -128,7 +150,7 @@ export const ingressSchema = mapping({
   })
     .optional()
     .describe(
-      "Installs cert-manager, and a ClusterIssuer that gets certificates by HTTP-01 challenges. Default: neither.",
+      "Installs cert-manager, and a ClusterIssuer that gets certificates by HTTP-01 challenges, or by those of `dns`. Default: neither.",
     ),
   replicas: integer(1, 100, 2).default(2).describe("Pods of the controller, unless it has `hostPorts`."),
   resources: versionResources
@@ -140,6 +162,11 @@ export const ingressSchema = mapping({
     .default(45)
     .describe(
       "Time from SIGTERM until a pod of the stack's controller is killed: open requests, such as uploads and WebSockets, can take that long.",
+    ),
+  compress: flag()
+    .optional()
+    .describe(
+      "Whether the stack's Traefik compresses text, except for streams of events. Default: true from edition 6 on.",
     ),
   trustedProxies: z
     .array(subnet("173.245.48.0/20"), allowed("a list of IPv4 ranges", "[173.245.48.0/20]"))

@@ -178,6 +178,9 @@ const ingress = mapping({
   api: choice(["Ingress", "HTTPRoute"]).default("Ingress").describe("Kind of the created object."),
   tls: mapping({
     ...ingressTls.shape,
+    secretName: ingressTls.shape.secretName.describe(
+      "Secret with one certificate for all hostnames. Default: <service>-tls, or from edition 6 on [one for each hostname](docs/apps/certificates.md#customers-domains).",
+    ),
     certificate: text("a certificate and its private key in PEM form", "{ secure: unset }", /\S/, 65_536)
       .optional()
       .describe(

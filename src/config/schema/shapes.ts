@@ -51,6 +51,11 @@ export function hostnameOrWildcard(example: string) {
   return text("a DNS name, with *. as prefix for all subdomains", example, pattern, 253, asHostname);
 }
 
+export function wildcard(example: string) {
+  const pattern = new RegExp(`^\\*\\.${dnsName.source.slice(1)}`);
+  return text("a DNS name with *. as prefix", example, pattern, 253, asHostname);
+}
+
 /** A directory. A trailing slash is ignored. */
 export function directory(what: string, example: string, pattern: RegExp) {
   return text(what, example, pattern, 1024, withoutLastSlash);

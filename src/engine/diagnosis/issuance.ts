@@ -1,4 +1,4 @@
-import { acmeHold } from "../../plan/ingress/index.ts";
+import { acmeHold, isInZones } from "../../plan/ingress/index.ts";
 import { readPath } from "../../program/cluster/cluster-reads.ts";
 import { readOffer } from "../../program/cluster/read-offer.ts";
 import { isForbidden, type Kubectl, type ResourceType } from "../kubernetes/kubectl.ts";
@@ -17,9 +17,15 @@ export interface CertManagerObject {
     readonly creationTimestamp?: string;
     readonly annotations?: Readonly<Record<string, string>>;
   };
-  readonly spec: { readonly dnsNames?: readonly string[]; readonly dnsName?: string };
+  readonly spec: {
+    readonly dnsNames?: readonly string[];
+    readonly dnsName?: string;
+    readonly wildcard?: boolean;
+    readonly type?: string;
+  };
   readonly status?: {
     readonly reason?: string;
+    readonly presented?: boolean;
     readonly conditions?: readonly { readonly type: string; readonly status: string; readonly message?: string }[];
   };
 }
@@ -39,13 +45,16 @@ const messagesOf = (object: CertManagerObject | undefined): string | undefined =
 const certificateOf = (objects: readonly CertManagerObject[], hostname: string): CertManagerObject | undefined =>
   objects.find(({ spec }) => spec.dnsNames?.includes(hostname));
 
+const challengeOf = (objects: readonly CertManagerObject[], hostname: string): CertManagerObject | undefined =>
+  objects.find(({ spec }) => `${spec.wildcard === true ? "*." : ""}${spec.dnsName}` === hostname);
+
 /** cert-manager's reason why a hostname has no certificate. */
 export function issuanceReason(objects: readonly CertManagerObject[], hostname: string, issuer?: string): string {
   const failing = objects.find(
     (item) => item.kind === "ClusterIssuer" && item.metadata.name === issuer && !isReady(item),
   );
   return (
-    objects.find(({ spec }) => spec.dnsName === hostname)?.status?.reason ??
+    challengeOf(objects, hostname)?.status?.reason ??
     messagesOf(failing ?? certificateOf(objects, hostname)) ??
     "cert-manager has not requested one"
   );
@@ -54,6 +63,10 @@ export function issuanceReason(objects: readonly CertManagerObject[], hostname: 
 /** Whether an object is a CertificateRequest whose last order quorum's admission policy has rejected. */
 export const wasHeld = (object: CertManagerObject): boolean =>
   object.kind === "CertificateRequest" && messagesOf(object)?.includes(acmeHold) === true;
+
+/** Whether an object is a Challenge whose TXT record cert-manager has failed to create. */
+export const lacksDnsRecord = ({ spec, status }: CertManagerObject): boolean =>
+  spec.type === "DNS-01" && status?.presented !== true && status?.reason !== undefined;
 
 function isHeld(objects: readonly CertManagerObject[], hostname: string): boolean {
   const { name } = certificateOf(objects, hostname)?.metadata ?? {};
@@ -84,15 +97,15 @@ export async function findObstacle(
     getPermitted<CertManagerObject>(kubectl, "clusterissuers.cert-manager.io"),
   ]);
   const isOfOwner = offer?.stack !== labels[stackLabel] || offer?.owner !== labels[ownerLabel];
-  // Another issuer may need no record that leads here.
-  const records =
-    offer?.ingress?.issuer === issuer ? await wrongRecords({ ...offer.ingress, isOfOwner }, hostnames) : [];
+  // DNS-01 needs no record that leads here, and another issuer may not either.
+  const byHttp = hostnames.filter((name) => !isInZones(name, offer?.ingress?.dnsZones));
+  const records = offer?.ingress?.issuer === issuer ? await wrongRecords({ ...offer.ingress, isOfOwner }, byHttp) : [];
   const fixes = records.map(({ text }) => text);
   const isDns = fixes.length > 0;
   if (hostnames.some((name) => isHeld(issued, name)))
     return { text: [...fixes, "its order is held until the next npx quorum up"].join("; "), isDns };
   if (isDns) return { text: [...fixes, "the certificate then follows by itself"].join("; "), isDns };
-  const waiting = hostnames.find((name) => issued.some(({ spec }) => spec.dnsName === name)) ?? hostnames[0] ?? "";
+  const waiting = hostnames.find((name) => challengeOf(issued, name) !== undefined) ?? hostnames[0] ?? "";
   const reason = issuanceReason([...issued, ...issuers], waiting, issuer);
   return { text: `ClusterIssuer ${issuer} has yet to issue it: ${reason}`, isDns };
 }

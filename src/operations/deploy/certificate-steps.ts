@@ -1,4 +1,4 @@
-import { acmeIssuer } from "../../plan/ingress/index.ts";
+import { acmeIssuer, dnsZonesOf } from "../../plan/ingress/index.ts";
 import { list } from "../../plan/util/index.ts";
 import { holdOrders } from "./hold-orders.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
@@ -24,7 +24,7 @@ export async function verifyCertificates(run: Run): Promise<void> {
   // The records may have been corrected during the deployment.
   const records = await holdOrders(kubectl, config);
   for (const { text } of records) run.log(`warning: ${text}`);
-  const elsewhere = records.filter(({ isIssued }) => !isIssued).map(({ hostname }) => hostname);
+  const elsewhere = records.filter(({ isIssued, isInZone }) => !isIssued && !isInZone).map(({ hostname }) => hostname);
   const held = records.filter(({ isHeld }) => isHeld).map(({ hostname }) => hostname);
   const ordered = elsewhere.filter((hostname) => !held.includes(hostname));
   if (ordered.length > 0) run.log(`once DNS is right, HTTPS for ${list(ordered)} follows by itself`);
@@ -32,6 +32,7 @@ export async function verifyCertificates(run: Run): Promise<void> {
     run.log(
       `no certificate is ordered for ${list(held)} yet; once DNS is right, run npx quorum up --stack ${run.stack.name} again`,
     );
-  const seconds = Math.min(run.options.timeoutSeconds, 180);
+  // cert-manager waits a minute for each DNS-01 record, and a name and its wildcard take turns.
+  const seconds = Math.min(run.options.timeoutSeconds, dnsZonesOf(config.ingress).length > 0 ? 300 : 180);
   await waitForCertificates(kubectl, config, run.stack.name, seconds, run.log, elsewhere);
 }

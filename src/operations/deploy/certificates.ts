@@ -5,11 +5,19 @@ import {
   isReady,
   issuanceKinds,
   issuanceReason,
+  lacksDnsRecord,
   wasHeld,
 } from "../../engine/diagnosis/issuance.ts";
 import { readDelivery } from "../../engine/inventory/delivered.ts";
-import { type Kubectl, ApiError } from "../../engine/kubernetes/kubectl.ts";
-import { acmeHostnames, acmeIssuer, hostnamesOf, stackIngresses } from "../../plan/ingress/index.ts";
+import { type Kubectl, ApiError, type ResourceType } from "../../engine/kubernetes/kubectl.ts";
+import {
+  acmeHostnames,
+  acmeIssuer,
+  dnsZonesOf,
+  hostnamesOf,
+  isInZones,
+  stackIngresses,
+} from "../../plan/ingress/index.ts";
 import { list } from "../../plan/util/index.ts";
 import type { Log } from "../../system/output.ts";
 import { challengeNamespaceRoles } from "../../plan/connections/index.ts";
@@ -29,19 +37,27 @@ export async function readCertManager(kubectl: Kubectl, config: Config): Promise
 export const hasCertificate = (objects: readonly CertManagerObject[], hostname: string): boolean =>
   objects.some((item) => item.spec.dnsNames?.includes(hostname) === true && isReady(item));
 
-/** After an order was held, cert-manager waits for up to half an hour before it tries again, unless the request changes. */
-async function retryRequests(kubectl: Kubectl, objects: readonly CertManagerObject[]): Promise<void> {
-  const requests = objects.filter(wasHeld);
-  // The API server takes a second to notice that a policy is deleted.
+/** After a held order or a rejected DNS token, cert-manager waits for up to half an hour before it tries again, unless the object changes. */
+async function retry(kubectl: Kubectl, type: ResourceType, requests: readonly CertManagerObject[]): Promise<void> {
+  // The API server takes a second to notice that a policy is deleted, and cert-manager to see a new token.
   if (requests.length > 0) await sleep(2000);
   const patch = { metadata: { annotations: { "quorum.dev/retried-at": new Date().toISOString() } } };
   for (const { metadata } of requests)
     // A failure only means a longer wait.
-    await kubectl
-      .patch("certificaterequests.cert-manager.io", metadata, patch, { manager: "kubectl-annotate" })
-      .catch((error: unknown) => {
-        if (!(error instanceof ApiError)) throw error;
-      });
+    await kubectl.patch(type, metadata, patch, { manager: "kubectl-annotate" }).catch((error: unknown) => {
+      if (!(error instanceof ApiError)) throw error;
+    });
+}
+
+/** What the challenges of these hostnames need. */
+function requirementsOf(hostnames: readonly string[], { ingress }: Config): string {
+  const inZones = hostnames.filter((name) => isInZones(name, dnsZonesOf(ingress)));
+  const ofDns = `The token and the settings of ${ingress.acme ? "" : "the owner's "}quorum:ingress.acme.dns must allow changes of`;
+  const ofHttp = "must lead to the ingress controller, with port 80 open";
+  if (inZones.length === 0) return `Their DNS records ${ofHttp}`;
+  return inZones.length === hostnames.length
+    ? `${ofDns} their zone`
+    : `${ofDns} the zone of ${list(inZones)}, and the DNS records of the others ${ofHttp}`;
 }
 
 /**
@@ -61,12 +77,15 @@ export async function waitForCertificates(
   // After a handover, a new hostname has no Ingress until the GitOps tool applies it.
   if ((await readDelivery(kubectl, stack, config.namespaces.apps)) !== undefined) return;
   const issuer = acmeIssuer(config.ingress);
-  const listed = Object.values(stackIngresses(config)).flatMap(hostnamesOf);
+  const { wildcards = [] } = config.ingress.acme?.dns ?? {};
+  const listed = [...Object.values(stackIngresses(config)).flatMap(hostnamesOf), ...wildcards];
   const hostnames = acmeHostnames(config).filter((name) => !elsewhere.includes(name));
   const deadline = Date.now() + seconds * 1000;
   for (let round = 0; ; round++) {
     const objects = await readCertManager(kubectl, config);
-    if (round % 5 === 0) await retryRequests(kubectl, objects);
+    if (round % 5 === 0) await retry(kubectl, "certificaterequests.cert-manager.io", objects.filter(wasHeld));
+    // Only once, as a provider may lock an account after many wrong tokens.
+    if (round === 0) await retry(kubectl, "challenges.acme.cert-manager.io", objects.filter(lacksDnsRecord));
     const certificatesOf = (name: string) => objects.filter(({ spec }) => spec.dnsNames?.includes(name));
     const sharing = elsewhere.flatMap(certificatesOf).flatMap(({ spec }) => spec.dnsNames ?? []);
     // A name that only a redirect implies fails no deployment, and delays only the one that adds it.
@@ -79,7 +98,7 @@ export async function waitForCertificates(
     if (Date.now() >= deadline) {
       const reasonOf = (name: string) => issuanceReason(objects, name, issuer);
       throw new Error(
-        `the stack is deployed, but has no certificate for these hostnames after ${seconds} s. Their DNS records must lead to the ingress controller, with port 80 open; cert-manager keeps trying:\n${open.map((name) => `  ${name}: ${reasonOf(name)}`).join("\n")}`,
+        `the stack is deployed, but has no certificate for these hostnames after ${seconds} s. ${requirementsOf(open, config)}; cert-manager keeps trying:\n${open.map((name) => `  ${name}: ${reasonOf(name)}`).join("\n")}`,
       );
     }
     if (round === 0) log(`waiting for the certificates of ${list(open)}`);

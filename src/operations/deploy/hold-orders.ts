@@ -4,7 +4,7 @@ import { identityOf, type KubeObject } from "../../engine/runtime/objects.ts";
 import { certifiedNamespaces, hasCertificate, readCertManager } from "./certificates.ts";
 import { type WrongRecord, wrongRecords } from "../../engine/diagnosis/dns-records.ts";
 import { readDnsTarget } from "./dns-target.ts";
-import { acmeHold, acmeHostnames, acmeIssuer } from "../../plan/ingress/index.ts";
+import { acmeHold, acmeHostnames, acmeIssuer, dnsZonesOf, isInZones } from "../../plan/ingress/index.ts";
 
 const apiVersion = "admissionregistration.k8s.io/v1";
 const certificateDefinition = {
@@ -20,6 +20,8 @@ const canHoldOrders = ({ controlPlane, ingress }: Config): boolean =>
 interface Issuance {
   readonly isIssued: boolean;
   readonly isHeld: boolean;
+  /** Whether its certificate is proven by DNS-01, and so does not wait for this record. */
+  readonly isInZone: boolean;
 }
 
 /**
@@ -37,8 +39,14 @@ export async function holdOrders(kubectl: Kubectl, config: Config): Promise<(Wro
   const wrong = await wrongRecords(await readDnsTarget(kubectl, config), acmeHostnames(config));
   const isInstalled = wrong.length > 0 && (isTenant || (await kubectl.get([certificateDefinition])).length > 0);
   const objects = isInstalled ? await readCertManager(kubectl, config) : [];
-  const records = wrong.map((record) => ({ ...record, isIssued: hasCertificate(objects, record.hostname) }));
-  let held = records.filter(({ isMixed, isIssued }) => isMixed && !isIssued).map(({ hostname }) => hostname);
+  const records = wrong.map((record) => ({
+    ...record,
+    isIssued: hasCertificate(objects, record.hostname),
+    isInZone: isInZones(record.hostname, dnsZonesOf(config.ingress)),
+  }));
+  let held = records
+    .filter(({ isMixed, isIssued, isInZone }) => isMixed && !isIssued && !isInZone)
+    .map(({ hostname }) => hostname);
   const { apps } = config.namespaces;
   try {
     const [owner] =

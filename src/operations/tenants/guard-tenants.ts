@@ -13,7 +13,7 @@ import {
   tenantRecord,
   usedParts,
 } from "../../plan/platform/index.ts";
-import { isMapping, list, mapOf, valueAt } from "../../plan/util/index.ts";
+import { isMapping, list, listOf, mapOf, valueAt } from "../../plan/util/index.ts";
 import { readOffer } from "../../program/cluster/read-offer.ts";
 import { readForGuard } from "../stack/open-cluster.ts";
 import { lacksKubeconfig } from "../stack/open-engine.ts";
@@ -62,8 +62,11 @@ function changedParts(keys: readonly string[], from: Offer | undefined, to: Offe
     const value = valueAt(offer, key.split("."));
     return isMapping(value) ? { namespace: value["namespace"] } : value;
   };
+  // A list can get further items.
+  const isKept = (before: unknown, after: unknown): boolean =>
+    Array.isArray(before) ? before.every((item) => listOf(after).includes(item)) : isDeepStrictEqual(before, after);
   const changed = keys.filter(
-    (key) => identity(from, key) !== undefined && !isDeepStrictEqual(identity(from, key), identity(to, key)),
+    (key) => identity(from, key) !== undefined && !isKept(identity(from, key), identity(to, key)),
   );
   return changed.filter((key) => !changed.some((parent) => key.startsWith(`${parent}.`)));
 }

@@ -1,6 +1,7 @@
 export * from "./cluster-kinds.ts";
 export * from "./schema-defaults.ts";
 export * from "./delivery-tools.ts";
+export * from "./dns-providers.ts";
 export * from "./rule-names.ts";
 export * from "./state-account.ts";
 export * from "./preview-stacks.ts";

@@ -2,6 +2,7 @@ import type { StackKeys } from "../../config/schema/slice.ts";
 import { certManagerChart, certManagerPrograms } from "../enums/index.ts";
 import { type ImageCatalog, imageReference, repositoryOf } from "../images/index.ts";
 import type { ChartObject } from "../objects/index.ts";
+import { dnsSolver } from "./dns-challenges.ts";
 
 type Ingress = StackKeys["ingress"];
 
@@ -46,7 +47,7 @@ export function certManagerValues(
  * @param scraper namespace of the stack's Prometheus
  */
 export function certManagerObjects(
-  { email, issuer, server, caCertificate }: NonNullable<Ingress["acme"]>,
+  { email, issuer, server, caCertificate, dns }: NonNullable<Ingress["acme"]>,
   { controller, className = controller === "traefik" ? "traefik" : undefined }: Ingress,
   scraper: string,
 ): ChartObject[] {
@@ -61,7 +62,7 @@ export function certManagerObjects(
     server,
     ...(caCertificate !== undefined && { caBundle: Buffer.from(caCertificate).toString("base64") }),
     privateKeySecretRef: { name: `${issuer}-account` },
-    solvers: [{ http01: { ingress } }],
+    solvers: [{ http01: { ingress } }, ...(dns === undefined ? [] : [dnsSolver(dns)])],
   };
   const policy = (name: string, rules: object): ChartObject => ({
     apiVersion: "networking.k8s.io/v1",

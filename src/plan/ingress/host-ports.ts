@@ -1,14 +1,11 @@
-import type { StackKeys } from "../../config/schema/slice.ts";
 import { type Connection, type Endpoint, isPeer, tcp, within } from "../calls/index.ts";
 import { hasHostService, type HostIngress, platformParts } from "../catalog/index.ts";
 import { type HostSettings, isNode, type KubeadmSettings, publicAddressOf } from "../control-plane/layout/index.ts";
 import { isPrivateAddress, list, oneProblem, parseAddress, type Problem } from "../util/index.ts";
-import type { SharedIngress } from "./ingress.ts";
+import type { IngressKeys, SharedIngress } from "./ingress.ts";
 
 export interface HostPortSettings {
-  readonly ingress: Pick<StackKeys["ingress"], "controller" | "expose" | "acme"> &
-    SharedIngress &
-    Pick<HostIngress, "surges">;
+  readonly ingress: Pick<IngressKeys, "controller" | "expose" | "acme"> & SharedIngress & Pick<HostIngress, "surges">;
   readonly controlPlane:
     | { readonly mode: "existing" }
     | ({ readonly mode: "kubeadm" } & Pick<KubeadmSettings, "hosts" | "balancer"> &

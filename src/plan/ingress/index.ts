@@ -9,6 +9,7 @@ export {
 export { ingressHints } from "./ingress-hints.ts";
 export * from "./ingress.ts";
 export {
+  authUrlAnnotation,
   ignoredAnnotationWarnings,
   ignoredProtection,
   supportedAnnotations,
@@ -33,7 +34,10 @@ export {
   type IngressSources,
   issuersOf,
   stackIngresses,
+  usesWildcard,
 } from "./stack-ingresses.ts";
+export { certificateEntries } from "./certificate-entries.ts";
+export { dnsTokenSecret, dnsZonesOf, isInZones } from "./dns-challenges.ts";
 export { splitPem } from "./own-certificates.ts";
 export { overlapOf, type RouteClaim, routeClaims } from "./route-claims.ts";
 export { redirectedHostnames, wwwCounterpart, wwwRedirect } from "./www-redirects.ts";

@@ -26,7 +26,7 @@ export interface IngressConfig {
   readonly services: Readonly<Record<string, CheckedService>>;
   readonly ingress: Slice<
     StackKeys["ingress"],
-    "controller" | "controllerNamespace?" | "controllerNetwork?" | "migrateFrom?" | "trustedProxies?"
+    "controller" | "controllerNamespace?" | "controllerNetwork?" | "migrateFrom?" | "trustedProxies?" | "compress?"
   > &
     Slice<StackKeys["ingress"], "annotations?" | "gateway.namespace?" | "gateway.listeners?.{}"> & {
       readonly expose: IngressPorts;
@@ -61,6 +61,7 @@ export function ingressProblems(config: IngressConfig): Problem[] {
   return [
     ...controllerProblems(config),
     ...trustedProxyProblems(config),
+    ...compressProblems(config),
     ...entries.flatMap(([name, ingress]) => [
       ...serviceProblems(name, ingress, config),
       ...annotationProblems(
@@ -97,6 +98,15 @@ function trustedProxyProblems({ ingress: { controller, trustedProxies = [] } }: 
   return trustedProxies.includes("0.0.0.0/0")
     ? problem("every client could then choose its own address", "list only the ranges of your proxies")
     : [];
+}
+
+function compressProblems({ ingress: { controller, compress, offered } }: IngressConfig): Problem[] {
+  if (compress === undefined || controller === "traefik") return [];
+  return oneProblem("quorum:ingress.compress", {
+    value: String(compress),
+    rule: `it only configures the stack's own Traefik, and controller is ${controller}`,
+    fix: `remove it, and ${offered === undefined ? "configure that controller" : "set it in the stack that owns the cluster"}`,
+  });
 }
 
 function controllerProblems({ ingress }: IngressConfig): Problem[] {
@@ -285,7 +295,7 @@ function certificateProblems(entries: readonly NamedEntry[]): Problem[] {
     const [other, before] = claimName(first, ingress.hostname, [name, ingress]) ?? [name, ingress];
     const key = `quorum:services.${name}.ingress.tls`;
     const [secret, desired] = [tlsSecretName(name, ingress), tlsSecretName(other, before)];
-    if (secret !== desired) {
+    if (secret !== desired && !(ingress.tls.perHostname === true && before.tls?.perHostname === true)) {
       const details = {
         value: `"${secret}"`,
         rule: `${ingress.hostname} already has the certificate "${desired}" in quorum:services.${other}`,

@@ -1,7 +1,7 @@
 import type { IngressPorts } from "../catalog/index.ts";
 import { byKey } from "../util/index.ts";
 import type { offerSchema } from "../../config/schema/offer.ts";
-import type { ValueOf } from "../../config/schema/slice.ts";
+import type { StackKeys, ValueOf } from "../../config/schema/slice.ts";
 
 /** A service's settings for external requests, by an Ingress or an HTTPRoute. */
 export interface IngressSettings {
@@ -13,7 +13,13 @@ export interface IngressSettings {
   readonly api: "Ingress" | "HTTPRoute";
   /** Secret with the certificate, `<service>-tls` by default; cert-manager creates it if there is an issuer. */
   readonly tls?:
-    | { readonly secretName?: string | undefined; readonly issuer?: string | undefined; readonly certificate?: unknown }
+    | {
+        readonly secretName?: string | undefined;
+        readonly issuer?: string | undefined;
+        readonly certificate?: unknown;
+        /** Whether the issuer gives each hostname its own certificate, in place of `secretName`. Needs quorum's Traefik. @default false */
+        readonly perHostname?: boolean | undefined;
+      }
     | undefined;
   /** Passwords by user name for HTTP basic authentication. */
   readonly basicAuth?: Readonly<Record<string, unknown>> | undefined;
@@ -22,6 +28,16 @@ export interface IngressSettings {
   /** Additional annotations of the object. @default none */
   readonly annotations?: Readonly<Record<string, string>> | undefined;
 }
+
+type Acme = NonNullable<StackKeys["ingress"]["acme"]>;
+
+/** `quorum:ingress.acme.dns` without its token, which no plan reads. */
+export type AcmeDns = Omit<NonNullable<Acme["dns"]>, "token">;
+
+/** `quorum:ingress` without that token. */
+export type IngressKeys = Omit<StackKeys["ingress"], "acme"> & {
+  readonly acme?: (Omit<Acme, "dns"> & { readonly dns?: AcmeDns | undefined }) | undefined;
+};
 
 /** The Traefik of a cluster's owner. */
 export type OfferedIngress = NonNullable<ValueOf<typeof offerSchema>["ingress"]>;
@@ -80,6 +96,29 @@ export function requestedHostname(ingress: Pick<IngressSettings, "hostname">): s
 /** Secret with a service's certificate. The user's own has another name, as cert-manager may have left its Secret behind. */
 export function tlsSecretName(service: string, { tls }: Pick<IngressSettings, "tls">): string {
   return tls?.secretName ?? `${service}-${tls?.certificate === undefined ? "tls" : "certificate"}`;
+}
+
+/** Secret with the certificate of one hostname. Other hostnames of the service do not change it. */
+export function hostnameSecretName(service: string, hostname: string): string {
+  return hostname.startsWith("*.") ? `${service}.wildcard.${hostname.slice(2)}` : `${service}.tls.${hostname}`;
+}
+
+/**
+ * The service that orders the certificate of each hostname with `perHostname`: that of its shortest path. With one Secret for all of them,
+ * cert-manager would stop renewing it once the first one's Ingress is deleted.
+ *
+ * @param services those of one namespace
+ */
+export function certificateOwners(services: IngressServices): Map<string, string> {
+  const claims = Object.entries(services)
+    .sort(byKey)
+    .flatMap(([service, { ingress }]) =>
+      ingress?.tls?.perHostname === true
+        ? hostnamesOf(ingress).map((hostname) => ({ hostname, service, length: ingress.path.length }))
+        : [],
+    );
+  // In a Map, the last entry wins.
+  return new Map(claims.sort((a, b) => b.length - a.length).map(({ hostname, service }) => [hostname, service]));
 }
 
 /**
@@ -162,8 +201,10 @@ export function canaryAnnotations(percent: number): Record<string, string> {
 }
 
 /** Annotation that makes cert-manager issue the certificate. @see https://cert-manager.io/docs/usage/ingress/ */
+export const issuerAnnotation: string = "cert-manager.io/cluster-issuer";
+
 export function issuerAnnotations<Text = string>(issuer: Text | undefined): Record<string, Text> {
-  return issuer === undefined ? {} : { "cert-manager.io/cluster-issuer": issuer };
+  return issuer === undefined ? {} : { [issuerAnnotation]: issuer };
 }
 
 /** The listener for a hostname's TLS connections, where quorum creates the Gateway. A listener's name cannot contain `*`. */
@@ -175,9 +216,15 @@ export function httpsListener(hostname: string): string {
 export function gatewayListeners(services: IngressServices, { httpPort, httpsPort }: IngressPorts): Listener[] {
   const allowedRoutes = { namespaces: { from: "Same" as const } };
   const secure = new Map<string, string>();
+  const owners = certificateOwners(
+    Object.fromEntries(routesOf(services).map(([name, ingress]) => [name, { ingress }])),
+  );
   for (const [service, ingress] of routesOf(services)) {
     if (ingress.tls === undefined) continue;
-    for (const hostname of hostnamesOf(ingress)) secure.set(hostname, tlsSecretName(service, ingress));
+    for (const hostname of hostnamesOf(ingress)) {
+      const owner = owners.get(hostname);
+      secure.set(hostname, owner === undefined ? tlsSecretName(service, ingress) : hostnameSecretName(owner, hostname));
+    }
   }
   return [
     { name: httpListener, port: httpPort, protocol: "HTTP", allowedRoutes },

@@ -1,14 +1,13 @@
-import type { Slice, StackKeys } from "../../config/schema/slice.ts";
 import { type Connection, isPeer, type NamespaceRole } from "../calls/index.ts";
 import { hostPortAddresses, type HostPortSettings, hostServiceAddresses } from "./host-ports.ts";
-import type { OfferedIngress } from "./ingress.ts";
+import type { IngressKeys, OfferedIngress } from "./ingress.ts";
 
 /** Label of a tenant's namespace whose Ingresses the owner's Traefik serves. */
 export const routesLabel = "quorum.dev/routes";
 
 /** What an owner tells its tenants about its Traefik. */
 export function ingressOffer(
-  config: HostPortSettings & Slice<StackKeys, "ingress">,
+  config: HostPortSettings & { readonly ingress: IngressKeys },
   namespace: string,
 ): OfferedIngress {
   const { className = "traefik", acme, expose, trustedProxies = [] } = config.ingress;
@@ -17,6 +16,8 @@ export function ingressOffer(
     namespace,
     className,
     issuer: acme?.issuer,
+    ...(acme?.dns && { dnsZones: acme.dns.zones }),
+    ...(acme?.dns?.wildcards && { wildcards: acme.dns.wildcards }),
     ...(expose.httpPort !== 80 && { httpPort: expose.httpPort }),
     ...(expose.httpsPort !== 443 && { httpsPort: expose.httpsPort }),
     ...(published && { publicAddresses: published, addresses: hostServiceAddresses(config) }),

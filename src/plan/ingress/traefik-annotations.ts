@@ -27,6 +27,9 @@ export const supportedAnnotations: readonly string[] = `
   .trim()
   .split(/\s+/);
 
+/** The URL that a controller asks whether to let each request pass. */
+export const authUrlAnnotation: string = "nginx.ingress.kubernetes.io/auth-url";
+
 /** Whether a Traefik of quorum serves a stack: its own, or that of the cluster's owner. */
 export const usesTraefik = ({
   controller,

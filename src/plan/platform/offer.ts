@@ -3,7 +3,13 @@ import type { Slice, StackKeys, ValueOf } from "../../config/schema/slice.ts";
 import { usesClusterRegistry } from "../images/index.ts";
 import { valueAt } from "../util/index.ts";
 import type { Present, SharedMonitoring } from "../catalog/index.ts";
-import { type HostPortSettings, ingressOffer } from "../ingress/index.ts";
+import {
+  type HostPortSettings,
+  type IngressKeys,
+  ingressOffer,
+  type IngressSources,
+  usesWildcard,
+} from "../ingress/index.ts";
 import { type ManifestSources, objectsOf } from "../calls/index.ts";
 import { scratchClassName } from "./volume-backup.ts";
 
@@ -62,11 +68,13 @@ export function scratchClassOf(config: StorageInputs): string | undefined {
   return storage.retain && (backup !== undefined || offersPlatform(config)) ? scratchClassName : undefined;
 }
 
-interface OfferInputs extends StorageInputs, Slice<StackKeys, "namespaces.*" | "ingress" | "images.registry"> {
+interface OfferInputs extends StorageInputs, Slice<StackKeys, "namespaces.*" | "images.registry"> {
+  readonly ingress: IngressKeys;
   readonly owner: string | undefined;
   readonly additions?: ManifestSources | undefined;
   readonly monitoring?: (SharedMonitoring & { readonly prometheus: Present }) | undefined;
-  readonly services: Readonly<Record<string, { readonly ingress?: unknown }>>;
+  readonly services: IngressSources["services"];
+  readonly ephemeral?: boolean | undefined;
 }
 
 /** The offer of a stack; undefined if it can have no tenants. */
@@ -97,6 +105,7 @@ export function usedParts(config: OfferInputs): string[] {
     ingress: isServed,
     "ingress.className": isServed,
     "ingress.issuer": routes.some((route) => valueAt(route, ["tls", "issuer"]) === offer?.ingress?.issuer),
+    "ingress.wildcards": Object.keys(config.services).some((name) => usesWildcard(name, config)),
     storage: true,
     "storage.scratchClassName": config.backup !== undefined,
     registry: usesClusterRegistry(config.images),

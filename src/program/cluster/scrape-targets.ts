@@ -38,7 +38,7 @@ export function monitoredNamespaces({
   namespaces,
   monitoring,
   ingress,
-}: Slice<StackKeys, "ingress?.acme?" | "namespaces.*" | `monitoring.${MonitoringKeys}`>): MonitoredNamespaces {
+}: Slice<StackKeys, "ingress?.acme?.{}" | "namespaces.*" | `monitoring.${MonitoringKeys}`>): MonitoredNamespaces {
   const { kubeStateMetrics, nodeExporter, prometheus } = monitoring;
   return {
     own: [...Object.values(namespaces), ...(ingress?.acme === undefined ? [] : [certManagerChart.namespace])],

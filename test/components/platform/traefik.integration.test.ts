@@ -1,9 +1,13 @@
-import { createServer } from "node:http";
+import { once } from "node:events";
+import { createServer, get, type IncomingMessage } from "node:http";
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
+import { connect as connectTls } from "node:tls";
+import { createGunzip } from "node:zlib";
 import { expect, it } from "vitest";
-import { ask, fetchText, listen, startTraefik } from "../../soak/support/real-traefik.ts";
+import { ask, fetchText, listen, namespace, startTraefik } from "../../soak/support/real-traefik.ts";
 import { hangMillis } from "../../support/hang-timeout.ts";
+import { ownCertificate } from "../../support/own-certificate.ts";
 import { packagedTraefik } from "../../support/packaged-traefik.ts";
 
 const host = "shop.example.com";
@@ -53,4 +57,66 @@ it("only a trusted proxy can pass on the client's address", async ({ skip }) => 
   expect(await byHeader("127.0.0.3")).toBe("from 127.0.0.3");
   expect(await byProtocol("127.0.0.2")).toMatch(/from 203.0.113.7$/);
   expect(await byProtocol("127.0.0.3")).not.toContain("203.0.113.7");
+});
+
+it("text is compressed, and no stream waits for its end", async ({ skip }) => {
+  const page = "a line\n".repeat(1000);
+  const pod = createServer(({ url = "", headers }, response) => {
+    response.setHeader("content-type", url.slice(1));
+    if (headers.range !== undefined) response.writeHead(206, { "content-range": "bytes 0-6999/9000" });
+    if (headers["x-stream"] === undefined) response.end(page);
+    else response.write("first");
+  });
+  pod.on("upgrade", (_, socket) =>
+    socket.end("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n"),
+  );
+  const [program, pods] = [await packagedTraefik(skip), { shop: [await listen(pod)] }];
+  const { httpPort, adminPort } = await startTraefik({ program, services, pods, settings: { compress: true } });
+  await answers(adminPort, "/routes-loaded");
+  const send = (type: string, more: object = {}) =>
+    get({
+      host: "127.0.0.1",
+      port: httpPort,
+      path: `/${type}`,
+      headers: { host, "accept-encoding": "br, gzip", ...more },
+    });
+  const request = async (type: string, more?: object) => {
+    const [response] = (await once(send(type, more), "response")) as [IncomingMessage];
+    const encoding = response.on("error", () => undefined).headers["content-encoding"];
+    const [piece] = await once(encoding === "gzip" ? response.pipe(createGunzip()) : response, "data");
+    response.destroy();
+    return `${encoding ?? "plain"} ${String(piece).slice(0, 6)}`;
+  };
+  for (const type of ["text/html;charset=utf-8", "application/json", "text/javascript"])
+    expect(await request(type)).toBe("gzip a line");
+  expect(await request("image/png")).toBe("plain a line");
+  expect(await request("text/html", { range: "bytes=0-6999" })).toBe("plain a line");
+  expect(await request("text/event-stream", { "x-stream": "1" })).toBe("plain first");
+  expect(await request("text/html", { "x-stream": "1" })).toBe("gzip first");
+  const [upgraded] = await once(send("text/html", { connection: "upgrade", upgrade: "websocket" }), "upgrade");
+  expect(upgraded.statusCode).toBe(101);
+});
+
+it("a hostname that still lacks its certificate hides none of the others", async ({ skip }) => {
+  const [missing, ...issued] = ["new.example.net", "a.example.net", "b.example.net"] as const;
+  const tls = { issuer: "letsencrypt", perHostname: true };
+  const ingress = { ...services.shop.ingress, hostname: [missing, ...issued], tls };
+  const secrets = issued.map((name) => {
+    const { cert, key } = ownCertificate(name);
+    return { metadata: { name: `shop.tls.${name}`, namespace }, data: { "tls.crt": btoa(cert), "tls.key": btoa(key) } };
+  });
+  const { httpsPort, adminPort } = await startTraefik({
+    program: await packagedTraefik(skip),
+    services: { shop: { port: 80, ingress } },
+    pods: { shop: [await app()] },
+    others: { secrets },
+    settings: { waitsForRoutes: true },
+  });
+  await answers(adminPort, "/routes-loaded");
+  for (const servername of issued) {
+    const socket = connectTls({ host: "127.0.0.1", port: httpsPort, servername, rejectUnauthorized: false });
+    await once(socket, "secureConnect");
+    expect(socket.getPeerX509Certificate()?.subjectAltName).toBe(`DNS:${servername}`);
+    socket.destroy();
+  }
 });

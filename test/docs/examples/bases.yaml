@@ -43,3 +43,5 @@ db:
   quorum:security: { generatedSecrets: { db: {} } }
 backup:
   quorum:backup: { repository: "s3:https://s3.example.com/shop", password: { secure: unset } }
+newest:
+  quorum:edition: 6

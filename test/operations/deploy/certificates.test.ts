@@ -4,7 +4,8 @@ import { waitForCertificates } from "../../../src/operations/deploy/certificates
 import { parseConfig } from "../../../src/config/parse.ts";
 import { fakeClient } from "../../support/fake-api/client.ts";
 import { items, ok, pluralOf } from "../../support/fake-api/requests.ts";
-import { stackSections } from "../../support/stack-sections.ts";
+import { merge } from "../../../src/plan/objects/index.ts";
+import { type Sections, stackSections } from "../../support/stack-sections.ts";
 import { shortenPauses } from "../../support/short-pauses.ts";
 
 beforeEach(shortenPauses);
@@ -66,4 +67,30 @@ test("after a new certificate, it outlasts the two seconds for which Traefik del
   });
   await waitForCertificates(kubectl, config, "prod", 600, () => undefined);
   expect(isServed).toBe(true);
+});
+
+test("a wildcard's failed DNS challenge is tried again once, and its reason names the token", async () => {
+  const dns = {
+    provider: "cloudflare",
+    token: "unset:token",
+    zones: ["example.com"],
+    wildcards: ["*.preview.example.com"],
+  };
+  const withDns = parseConfig(merge(stackSections("rented"), { ingress: { acme: { dns } } }) as Sections);
+  const challenge = {
+    kind: "Challenge",
+    metadata: { name: "preview", namespace: "ingress" },
+    spec: { type: "DNS-01", dnsName: "preview.example.com", wildcard: true },
+    status: { reason: "invalid token" },
+  };
+  const objects = [...["grafana", "metricsdemo", "pay"].map((name) => certificate(name)), challenge];
+  const patched: string[] = [];
+  const kubectl = fakeClient(({ verb, resource }) => {
+    if (verb === "patch") patched.push(resource);
+    return verb === "patch" ? ok(challenge) : verb === "list" ? listed(objects, resource) : undefined;
+  });
+  await expect(waitForCertificates(kubectl, withDns, "prod", 0, () => undefined)).rejects.toThrow(
+    /The token .* quorum:ingress.acme.dns .*\n {2}\*.preview.example.com: invalid token$/,
+  );
+  expect(patched).toEqual(["challenges"]);
 });

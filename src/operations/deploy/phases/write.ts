@@ -5,6 +5,7 @@ import type { Addition } from "../../records/store.ts";
 import { saveSecrets } from "../../secrets/save-secrets.ts";
 import { migrationsOf, withJobLogs } from "../../stack/migration-logs.ts";
 import { usesPulumi } from "../../stack/open-engine.ts";
+import { carryCertificates } from "../carry-certificates.ts";
 import { holdCertificates } from "../certificate-steps.ts";
 import type { Deployment, PreparedRun, WrittenRun } from "../deployment.ts";
 import { guardMigrations, type Migrations } from "../guard-migrations.ts";
@@ -31,7 +32,10 @@ export async function write(run: PreparedRun, deployment: Deployment): Promise<W
     migrations = await guardMigrations(run, deployment);
     // The direct engine has run all host steps by now, so a rollout that fails can be rolled back without them.
     const hasRunSteps = !usesPulumi(run) && run.hosts !== undefined;
-    await Promise.all([inSequence(run, deployment, [holdCertificates]), hasRunSteps && recordHostSteps(run)]);
+    await Promise.all([
+      inSequence(run, deployment, [holdCertificates, carryCertificates]),
+      hasRunSteps && recordHostSteps(run),
+    ]);
     return deployer.write(plan, { history, earlierMigrations, onRollout, onApplied });
   };
   const result = await withJobLogs(
