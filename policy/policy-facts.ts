@@ -7,6 +7,7 @@ import { alertSilence, backupSilence } from "../src/plan/monitoring/rules/index.
 import type { Service } from "../src/config/complete.ts";
 import { defaultsOf } from "../src/config/schema/editions.ts";
 import type { Config } from "../src/config/parse.ts";
+import { asksOutside } from "../src/plan/connections/index.ts";
 import type { OutboundFact, PolicyFacts } from "./rule-types.ts";
 import type { GivenFields } from "./user-keys.ts";
 
@@ -22,6 +23,7 @@ export function policyFacts(config: Config, stack: string): PolicyFacts {
       ...config,
       local,
       nodesKnown: controlPlane.mode === "kubeadm",
+      asksOutside: asksOutside(config),
       backupEntries: serviceEntriesOf(backup ? [backup.outbound] : []),
     }),
     trusted: images.trusted,

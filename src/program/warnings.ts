@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { foreignReferenceWarnings } from "../plan/manifests/index.ts";
 import { clusterWarnings } from "../plan/cluster/index.ts";
-import { uncalledServiceWarnings } from "../plan/connections/index.ts";
+import { authUrlWarnings, uncalledServiceWarnings } from "../plan/connections/index.ts";
 import { hostKeyWarnings } from "../plan/control-plane/layout/index.ts";
 import { policyEnforcerWarnings, safeguardWarnings } from "../plan/platform/index.ts";
 import { formatProblem } from "../plan/util/index.ts";
@@ -50,6 +50,7 @@ export function logWarnings(config: StackConfig): void {
     ...trafficWarnings(config),
     ...proxies.warnings,
     ...ignoredAnnotationWarnings(config),
+    ...authUrlWarnings(config),
     ...hostServiceWarnings(config),
     ...missingAddonWarnings(config),
     ...admissionWarnings(config),

@@ -26,6 +26,7 @@ import {
 import { compareText } from "../util/index.ts";
 import type { JobKeys, ServiceKeys, Slice } from "../../config/schema/slice.ts";
 import { manifestGraphs } from "./manifest-connections.ts";
+import { authConnections } from "./auth-connections.ts";
 import { callsOf } from "./call-connections.ts";
 import type { Certified } from "./challenge-connections.ts";
 import { datasourceConnections, type DatasourceInputs } from "./datasource-connections.ts";
@@ -34,7 +35,7 @@ import type { EtcdJobControlPlane } from "../control-plane/etcd-jobs/index.ts";
 import type { BackedUpService } from "../platform/index.ts";
 import { type Client, clientConnections } from "./client-connections.ts";
 import { type ExposedPort, hasPeers, type PortedService, portsOf } from "../services/index.ts";
-import { parts, ports } from "../catalog/index.ts";
+import { parts, platformParts, ports } from "../catalog/index.ts";
 import { controllerOf, platformConnections, type PlatformSettings } from "./platform-connections.ts";
 
 /** Service settings that determine its connections. */
@@ -102,8 +103,15 @@ export function planConnections(settings: ConnectionSettings): ConnectionPlan {
       ...added.connections,
       ...platform.connections,
       ...datasourceConnections(settings),
-    ],
+      ...authConnections(settings, controllerOf(settings)),
+    ].flatMap((connection) => withTraefik(connection, settings)),
   };
+}
+
+/** During a migration, a connection is open to any controller, which gives the stack's own Traefik no rule to make it. */
+function withTraefik(connection: Connection, { ingress }: ConnectionSettings): Connection[] {
+  const isOfBoth = ingress.migrateFrom !== undefined && connection.from.kind === "controller";
+  return isOfBoth ? [connection, { ...connection, from: platformParts.traefik.pods }] : [connection];
 }
 
 /** Sources of requests to a service, in addition to its callers. */

@@ -1,3 +1,4 @@
+export { asksOutside, authUrlWarnings } from "./auth-connections.ts";
 export { challengeNamespaceRoles, solverRepository } from "./challenge-connections.ts";
 export { connectionProblems } from "./connections-checks.ts";
 export { connectionIndex, type ConnectionPlan, planConnections, exposedTo } from "./connections.ts";

@@ -42,6 +42,8 @@ export interface ExceptionInputs {
   /** Whether the stack knows the addresses of its nodes, as it does if it creates them. */
   readonly nodesKnown: boolean;
   readonly ingress?: HostIngress & { readonly acme?: object | undefined };
+  /** Whether its Traefik has an `auth-url` outside the cluster. @default false */
+  readonly asksOutside?: boolean;
   /** ServiceEntries through which dumps in a mesh reach their repository. */
   readonly backupEntries?: readonly string[];
   readonly exporters?: Exporters | undefined;
@@ -149,6 +151,14 @@ const publicChecks: Placed = {
   reason: "it requests the public URLs of services, whose addresses can change",
 };
 
+const signInChecks: Placed = {
+  rule: "closed-egress",
+  kind: "NetworkPolicy",
+  place: platformParts.traefik.pods.place,
+  name: `part-${platformParts.traefik.pods.app}`,
+  reason: "it asks the server of an auth-url, whose addresses can change",
+};
+
 const unknownNodes: Placed = {
   rule: "closed-egress",
   kind: "NetworkPolicy",
@@ -166,6 +176,7 @@ export function ownExceptions({
   storage,
   ingress,
   exporters,
+  asksOutside = false,
   backupEntries = [],
 }: ExceptionInputs): OwnException[] {
   const ofParts = partsWith("exceptions").flatMap((part): Placed[] => {
@@ -201,6 +212,7 @@ export function ownExceptions({
     ...(hasHostService(ingress) ? [ofAddressPublisher] : []),
     ...(bindsHostPorts(ingress) ? [namespace(namespaces.ingress, onHostPorts.reason), onHostPorts] : []),
     ...(exporters?.sites.length ? [publicChecks] : []),
+    ...(asksOutside ? [signInChecks] : []),
     ...(nodesKnown ? [] : [unknownNodes]),
     ...(local
       ? ([
