@@ -1,12 +1,23 @@
 import { journeyDirectory, modeVariable, readProgress } from "../../test/soak/support/journey/progress.ts";
+import { packageRoot } from "../../src/system/paths.ts";
+import { idOf, type SoakFile, soakFiles } from "./files.ts";
 import { fixtureNeeds, provide, startFixture } from "./prepare.ts";
 import { type FileRun, runFile } from "./run-file.ts";
 import { groups } from "./groups.ts";
 import { fixtureOf } from "./schedule.ts";
 
+/** A file of any group can have a journey's steps. */
+function fileOf(journey: string): SoakFile {
+  const file = soakFiles(packageRoot).find(({ name }) => name === journey);
+  if (file !== undefined) return file;
+  throw new Error(
+    `${journeyDirectory} is of the journey ${journey}, which this checkout lacks; use the one that has started it`,
+  );
+}
+
 async function runKept(name: string, mode: "continue" | "remove"): Promise<FileRun> {
-  const file = { group: "journeys", name, path: `test/soak/journeys/${name}.test.ts` } as const;
-  for (const needs of [fixtureNeeds[fixtureOf(file)], groups.journeys.needs]) await provide(needs);
+  const file = fileOf(name);
+  for (const needs of [fixtureNeeds[fixtureOf(file)], groups[file.group].needs]) await provide(needs);
   await startFixture(fixtureOf(file));
   return runFile(file.path, { env: { [modeVariable]: mode } });
 }
@@ -16,7 +27,7 @@ export function keptJourneyAdvice(): string | undefined {
   const progress = readProgress();
   if (progress === undefined) return undefined;
   return [
-    `the fixture of journeys/${progress.journey} still runs, with its repositories in ${journeyDirectory}`,
+    `the fixture of ${idOf(fileOf(progress.journey))} still runs, with its repositories in ${journeyDirectory}`,
     ...(progress.passed === undefined
       ? []
       : ["  to repeat the failed step and go on: npm run test:soak -- --continue"]),
@@ -29,10 +40,10 @@ export async function continueJourney(): Promise<number> {
   const progress = readProgress();
   if (progress?.passed === undefined)
     throw new Error(
-      `no journey has failed at one of its steps, so there is none to continue; start one: npm run test:soak -- journeys/${progress?.journey ?? "NAME"}`,
+      `no journey has failed at one of its steps, so there is none to continue; start one: npm run test:soak -- ${progress === undefined ? "journeys/NAME" : idOf(fileOf(progress.journey))}`,
     );
   const { failures } = await runKept(progress.journey, "continue");
-  const passed = `the remaining steps have passed; to record a pass, run the whole journey: npm run test:soak -- journeys/${progress.journey}`;
+  const passed = `the remaining steps have passed; to record a pass, run the whole journey: npm run test:soak -- ${idOf(fileOf(progress.journey))}`;
   console.log(failures.length === 0 ? passed : ["What failed:", ...failures, keptJourneyAdvice() ?? ""].join("\n"));
   return failures.length === 0 ? 0 : 1;
 }
@@ -42,6 +53,6 @@ export async function removeKeptJourney(): Promise<void> {
   const progress = readProgress();
   if (progress === undefined || (await runKept(progress.journey, "remove")).failed === 0) return;
   throw new Error(
-    `the fixture of journeys/${progress.journey} could not be removed; delete all local hosts with their volumes (npx quorum local reset), and then ${journeyDirectory}`,
+    `the fixture of ${idOf(fileOf(progress.journey))} could not be removed; delete all local hosts with their volumes (npx quorum local reset), and then ${journeyDirectory}`,
   );
 }

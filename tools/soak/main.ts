@@ -103,7 +103,7 @@ async function runSelection(selection: Selection, { vitest, restart = false }: S
       runs.set(idOf(file), run);
       if (isRecorded) record(idOf(file), run);
       // The fixture of a failed journey stays, so no other file can run.
-      const advice = file.group === "journeys" ? keptJourneyAdvice() : undefined;
+      const advice = keptJourneyAdvice();
       if (advice !== undefined) throw new Error(advice);
       return run.failed === 0;
     },

@@ -32,6 +32,8 @@ export const file = (name: string) => join(directory, name);
 export const router = "router";
 /** The address of the router, and of every site. */
 export const internet = "10.211.0.1";
+/** A zone with its own nameserver, which only the tests of DNS challenges start. */
+export const delegated = { zone: "example.org", nameserver: "10.211.0.53" } as const;
 export const storeKey = "key-of-the-test-store";
 
 const [certificate, privateKey] = [file("site.crt"), file("site.key")];
@@ -127,12 +129,15 @@ export class Internet {
       "no-resolv",
       "no-hosts",
       "local=/#/",
+      `server=/${delegated.zone}/${delegated.nameserver}`,
+      `listen-address=${internet}`,
+      "bind-interfaces",
       "user=root",
     ];
-    this.#run("dnsmasq", ...options.map((option) => `--${option}`), `--addn-hosts=${file("records")}`);
+    this.run("dnsmasq", ...options.map((option) => `--${option}`), `--addn-hosts=${file("records")}`);
     this.listen();
     for (const port of webPorts)
-      this.#run(
+      this.run(
         "socat",
         "-b",
         "262144",
@@ -167,7 +172,7 @@ export class Internet {
       "--key",
       privateKey,
     ];
-    this.#run(binaryPath("versitygw", "versitygw"), ...store, "--quiet", "posix", file("store"));
+    this.run(binaryPath("versitygw", "versitygw"), ...store, "--quiet", "posix", file("store"));
     const pebble = {
       listenAddress: ":14000",
       managementListenAddress: ":15000",
@@ -178,14 +183,14 @@ export class Internet {
       keyAlgorithm: "ecdsa",
     };
     writeFileSync(file("pebble.json"), JSON.stringify({ pebble }));
-    this.#run("env", "PEBBLE_VA_NOSLEEP=1", binaryPath("pebble", "pebble"), "-config", file("pebble.json"));
+    this.run("env", "PEBBLE_VA_NOSLEEP=1", binaryPath("pebble", "pebble"), "-config", file("pebble.json"));
     const root = ["-fsS", "--cacert", certificate, "-o", file("pebble.crt"), "https://acme.example.com:15000/roots/0"];
     await eventually("Pebble's root certificate", 60, () => run("nsenter", withRouter("curl", ...root)));
     await this.startAgent();
   }
 
   async startAgent(): Promise<void> {
-    this.#run("ssh-agent", "-D", "-a", file("agent.sock"));
+    this.run("ssh-agent", "-D", "-a", file("agent.sock"));
     await eventually("the SSH agent", 30, () =>
       run("ssh-add", [file("ssh-key")], { env: { SSH_AUTH_SOCK: file("agent.sock") } }),
     );
@@ -200,7 +205,8 @@ export class Internet {
     if (existsSync(dnsPidFile)) process.kill(Number(readFileSync(dnsPidFile, "utf8")), "SIGHUP");
   }
 
-  #run(...command: string[]): void {
+  /** Starts a program on the router, until `stop`. */
+  run(...command: string[]): void {
     const log = openSync(file("internet.log"), "a");
     spawn("nsenter", withRouter(...command), { stdio: ["ignore", log, log], detached: true }).unref();
     closeSync(log);
