@@ -37,17 +37,21 @@ export async function cancelJob(run: ContainmentRun, name: string, timeoutSecond
   const running = objects.filter(isRunning);
   if (running.length === 0) return run.log(`${name} is not running, so nothing has changed`);
   for (const job of running) {
-    if (!objects.some(({ kind }) => kind === "CronJob")) await failJob(run, job, timeoutSeconds);
-    await deleteJob(run.kubectl, job, timeoutSeconds);
+    const ends = performance.now() + timeoutSeconds * 1000;
+    if (!objects.some(({ kind }) => kind === "CronJob")) await failJob(run, job, ends);
+    await deleteJob(run.kubectl, job, Math.max(1, Math.ceil((ends - performance.now()) / 1000)));
     run.log(`Job ${titleOf(job)} is cancelled; what it has already changed stays`);
   }
   run.log("a statement that it has sent to a database may go on, with its locks, until you end it there");
 }
 
-/** Makes a Job fail by its deadline. Pulumi takes no notice of a Job's deletion, and would go on waiting for it. */
-async function failJob({ kubectl }: ContainmentRun, job: KubeObject, timeoutSeconds: number): Promise<void> {
+/**
+ * Makes a Job fail by its deadline. Pulumi takes no notice of a Job's deletion, and would go on waiting for it.
+ *
+ * @param ends until when it waits, by `performance.now()`
+ */
+async function failJob({ kubectl }: ContainmentRun, job: KubeObject, ends: number): Promise<void> {
   const { name, namespace = "default", uid } = job.metadata;
-  const ends = performance.now() + timeoutSeconds * 1000;
   try {
     await patch(kubectl, job, { metadata: { uid }, spec: { activeDeadlineSeconds: 1 } });
   } catch (error) {
