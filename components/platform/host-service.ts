@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { addressPublisher, ingressHealthPort } from "../../src/plan/catalog/index.ts";
+import { addressPublisherResources, hostServiceClass } from "../../src/plan/catalog/index.ts";
 import { contentHash } from "../../src/plan/util/index.ts";
 import { programText } from "../programs/program-text.ts";
 import { partFiles } from "./part-files.ts";
@@ -18,8 +18,12 @@ export interface HostServiceArgs {
 }
 
 interface SelectedPods extends Pick<PartPod, "priorityClassName"> {
+  /** Metadata of the pods that get the traffic. */
   readonly metadata: PartMetadata;
-  readonly ports: k8s.types.input.core.v1.ServicePort[];
+  /** Name of the Service, and of the Deployment that writes its addresses. */
+  readonly app: string;
+  /** The Service's ports, and further fields. */
+  readonly spec: k8s.types.input.core.v1.ServiceSpec & { readonly sessionAffinity?: "ClientIP" };
 }
 
 /** A Service at the hosts' addresses, and what its pods need to wait for it. */
@@ -42,23 +46,21 @@ const entryPoint = "service-addresses.mjs";
  */
 export function hostService(
   name: string,
-  { addresses, image, metadata: selected, ports, priorityClassName }: HostServiceArgs & SelectedPods,
+  { addresses, image, metadata: selected, app, spec, priorityClassName }: HostServiceArgs & SelectedPods,
   opts: pulumi.CustomResourceOptions,
 ): HostService {
   const { namespace } = selected;
-  const metadata = partMetadata(addressPublisher, namespace);
+  const metadata = partMetadata({ app }, namespace);
   const annotations = { "quorum.dev/addresses": addresses.join(), "pulumi.com/skipAwait": "true" };
   const service = selectingService(
     `${name}-service`,
     {
       metadata: { ...selected, name: metadata.name, annotations },
       type: "LoadBalancer",
-      // Other load balancers ignore a Service with a class that is not theirs.
-      loadBalancerClass: "quorum.dev/hosts",
+      loadBalancerClass: hostServiceClass,
       externalTrafficPolicy: "Local",
       allocateLoadBalancerNodePorts: false,
-      healthCheckNodePort: ingressHealthPort,
-      ports,
+      ...spec,
     },
     opts,
   ).metadata.name;
@@ -77,8 +79,8 @@ export function hostService(
     securityContext: restrictedContainer,
     volumeMounts: [{ name: volume.name, mountPath: "/program", readOnly: true }],
     resources: {
-      requests: { cpu: "10m", memory: "48Mi", "ephemeral-storage": "16Mi" },
-      limits: { cpu: "1", memory: "256Mi", "ephemeral-storage": "64Mi" },
+      requests: { cpu: `${addressPublisherResources.cpuMillis}m`, memory: "48Mi", "ephemeral-storage": "16Mi" },
+      limits: { cpu: "1", memory: `${addressPublisherResources.memoryMiB}Mi`, "ephemeral-storage": "64Mi" },
     },
   };
   const account = partAccount(name, metadata, opts);

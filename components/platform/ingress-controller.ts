@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { maintenanceAnnotation } from "../../src/plan/ingress/index.ts";
+import { addressPublisher, ingressHealthPort } from "../../src/plan/catalog/index.ts";
 import { hostService } from "./host-service.ts";
 import { partAccount, partConfig, partDaemonSet, partDeployment, partMetadata } from "./part-pods.ts";
 import { selectingService, servicePort } from "./part-services.ts";
@@ -48,7 +49,17 @@ export class IngressController extends pulumi.ComponentResource {
     const { priorityClassName } = args;
     const hosts =
       args.hostService &&
-      hostService(`${name}-hosts`, { ...args.hostService, metadata, ports, priorityClassName }, { parent: this });
+      hostService(
+        `${name}-hosts`,
+        {
+          ...args.hostService,
+          metadata,
+          app: addressPublisher.app,
+          spec: { healthCheckNodePort: ingressHealthPort, ports },
+          priorityClassName,
+        },
+        { parent: this },
+      );
     const config =
       args.waitsForRoutes === true || args.compress === true
         ? partConfig(name, metadata, dynamicConfig, { parent: this })

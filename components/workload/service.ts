@@ -107,7 +107,12 @@ function opened({ protocol }: WorkloadArgs, expose: ExposureArgs | undefined): R
   return exposure({ ...expose, annotations });
 }
 
-function affinity({ affinitySeconds }: WorkloadArgs): k8s.types.input.core.v1.ServiceSpec {
+export function affinity({ affinitySeconds }: Pick<WorkloadArgs, "affinitySeconds">): Pick<
+  k8s.types.input.core.v1.ServiceSpec,
+  "sessionAffinityConfig"
+> & {
+  sessionAffinity?: "ClientIP";
+} {
   if (affinitySeconds === undefined) return {};
   return { sessionAffinity: "ClientIP", sessionAffinityConfig: { clientIP: { timeoutSeconds: affinitySeconds } } };
 }

@@ -29,6 +29,7 @@ import {
   acmeProblems,
   hostPortProblems,
   ingressProblems,
+  servicePortProblems,
   type SharedIngress,
   traefikResourceProblems,
 } from "../plan/ingress/index.ts";
@@ -166,6 +167,7 @@ const checks: readonly Check[] = [
   ({ ingress }) => traefikResourceProblems(ingress),
   (all) => loadBalancerConflicts(all),
   (all) => hostPortProblems(all),
+  (all) => servicePortProblems(all),
   (all) => acmeProblems(all),
   ({ services, ingress }) => podSecurityProblems("quorum:services", services, ingress.controller),
   ({ jobs }) => podSecurityProblems("quorum:jobs", jobs, "existing"),

@@ -3,6 +3,7 @@ import { knownImage, type KnownImages } from "../plan/images/index.ts";
 import {
   servesHttp,
   homeOf,
+  type HostPorts,
   portsOf,
   serviceDefaults,
   serviceResources,
@@ -31,14 +32,17 @@ const dnsLabelLength = 63;
  * @param isBuilt whether the stack builds an image of this name
  */
 export function completeService(given: GivenService, known: KnownImages, isBuilt: (name: string) => boolean) {
-  const { role, ports: givenPorts = {}, scrape, env, versions, volumes, resources, writable, user, ...service } = given;
+  const { expose: givenExpose, ...keys } = given;
+  const { role, ports: givenPorts = {}, scrape, env, versions, volumes, resources, writable, user, ...service } = keys;
   const defaults = serviceDefaults(given);
   const image = defaults.isKnown || isBuilt(given.image) ? undefined : knownImage(given.image, known);
   // An empty list means no ports, even for a known image.
   const [ports, fallback] = Array.isArray(givenPorts) ? [{}, undefined] : [givenPorts, defaults.port ?? image?.port];
   const port = given.port ?? portsOf({ ports })[0]?.port ?? fallback;
   const needsPort = given.port === undefined && new Set(Object.values(ports).map((each) => each.port)).size > 1;
-  const { protocol, expose } = given;
+  const { protocol } = given;
+  const { expose, hostPorts } = byExposure(givenExpose);
+  const exposed = (expose ?? hostPorts)?.ports;
   const isPaused = given.replicas === 0;
   const paused = isPaused && { replicas: undefined, autoscale: undefined };
   const { claims, mounts } = byOrigin(volumes);
@@ -51,7 +55,9 @@ export function completeService(given: GivenService, known: KnownImages, isBuilt
     port,
     /** `ports` as they are written, if only their order says which is the main one. */
     ...(needsPort && { portsToChoose: ports }),
-    ports: expose?.ports === undefined ? ports : withExposedPorts({ port, ports, protocol, expose }),
+    ports: exposed === undefined ? ports : withExposedPorts({ port, ports, protocol, expose: { ports: exposed } }),
+    ...(expose && { expose }),
+    ...(hostPorts && { hostPorts }),
     known: image && { protocol: image.protocol, http: image.http, peers: image.peers },
     scrape: scrape?.enabled ?? (defaults.scrape && port !== undefined && servesHttp(given.protocol)),
     scrapeAt: scrape && { path: scrape.path, port: scrape.port },
@@ -63,6 +69,15 @@ export function completeService(given: GivenService, known: KnownImages, isBuilt
     user: user === undefined ? image?.user : String(user),
     writable: writable ?? [...defaults.writable, ...(defaults.knowsUser ? [] : writableOf(image, given))],
   };
+}
+
+/** The two forms of `expose`. Only that of a load balancer publishes the main port, and changes it inside the cluster. */
+function byExposure(given: GivenService["expose"]): {
+  readonly expose?: Exclude<GivenService["expose"], { hostPorts: unknown }>;
+  readonly hostPorts?: HostPorts;
+} {
+  if (given === undefined || !("hostPorts" in given)) return { expose: given };
+  return { hostPorts: { ports: given.hostPorts, sourceRanges: given.sourceRanges } };
 }
 
 function completeVersion({ env, volumes, user, ...version }: NonNullable<GivenService["versions"]>[string]) {

@@ -122,6 +122,15 @@ function sharedProblems(sections: Sections, stack: string): Problem[] {
       ? [problemAt(`${key}.clusterWide`, { value: "true", rule, fix: "set the entry to null" })]
       : [],
   );
+  const ports = entries("quorum:services").flatMap(([key, { expose }]) =>
+    mapOf(expose)["hostPorts"] === undefined
+      ? []
+      : problemAt(`${key}.expose.hostPorts`, {
+          value: "set",
+          rule: "an ephemeral stack cannot open a port of the hosts",
+          fix: "set expose to null",
+        }),
+  );
   const hosts =
     mapOf(sections["quorum:controlPlane"])["mode"] === "kubeadm"
       ? [
@@ -137,7 +146,7 @@ function sharedProblems(sections: Sections, stack: string): Problem[] {
     ...names,
     ...volumes,
     ...wide,
-    ...(poolSize(sections) === undefined ? [] : preparedProblems(sections)),
+    ...(poolSize(sections) === undefined ? ports : preparedProblems(sections)),
   ];
 }
 

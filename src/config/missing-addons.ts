@@ -46,7 +46,7 @@ export function missingAddonWarnings(config: Stack & LoadBalancerSources): strin
     ...missing(
       getsAddresses ? [] : balanced,
       "a load balancer",
-      "serve HTTP through an ingress with quorum:ingress.expose.hostPorts: true, or set quorum:loadBalancer",
+      "serve HTTP through an ingress with quorum:ingress.expose.hostPorts: true, and other ports of a service with expose: { hostPorts: [PORT] }; with spare addresses, set quorum:loadBalancer",
     ),
     ...missing(
       hasController ? [] : Object.keys(stackIngresses(config)),

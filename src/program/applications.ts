@@ -17,10 +17,17 @@ import { scrapeAnnotations } from "../plan/monitoring/existing/index.ts";
 import { podHosts, portsOf, visitorPort } from "../plan/services/index.ts";
 import { calleesOf, jobsBefore, jobsBeforeJob, startOrder } from "../plan/jobs/index.ts";
 import { autoscalersOfService, migratedDatabases } from "../plan/workloads/index.ts";
-import { redirectedHostnames, requestedHostname, tlsSecretName, usesWildcard } from "../plan/ingress/index.ts";
+import {
+  redirectedHostnames,
+  requestedHostname,
+  servicePortAddresses,
+  tlsSecretName,
+  usesWildcard,
+} from "../plan/ingress/index.ts";
 import { afterJobs } from "../../components/platform/after-jobs.ts";
 import { nameAfter } from "../../components/platform/derive.ts";
 import type { IngressController } from "../../components/platform/ingress-controller.ts";
+import { ServiceOnHosts } from "../../components/workload/host-ports.ts";
 import { Ingresses } from "../../components/workload/ingresses.ts";
 import { type VersionArgs, Workload, type WorkloadArgs } from "../../components/workload/workload.ts";
 import { isCi } from "../system/machine-facts.ts";
@@ -49,6 +56,7 @@ export function createApplications(
   const migrations = new Map<string, Jobs>();
   const workloads = createServices(context, platform, migrations);
   createIngress({ context, platform, workloads }, controller, migrations);
+  openHostPorts({ context, platform, workloads });
   const others = Object.entries(context.config.jobs).filter(([, { before }]) => before.length === 0);
   const clusters = calledClusters(
     others.map(([, item]) => item),
@@ -254,6 +262,30 @@ function versionsOf(versions: Versions, images: StackContext["images"]): Record<
     pod: withImages(pod, images.of),
     ...(image !== undefined && { image: images.of(image) }),
   }));
+}
+
+function openHostPorts({ context: { config, provider, images }, platform, workloads }: Context): void {
+  for (const [name, service] of Object.entries(config.services)) {
+    if (service.hostPorts === undefined) continue;
+    const { selectedVersion } = trafficArgs(service, config);
+    new ServiceOnHosts(
+      name,
+      {
+        ...service.hostPorts,
+        addresses: servicePortAddresses(config).all,
+        image: images.thirdParty("node"),
+        namespace: platform.nameOf(namespaceRoleOf(service)),
+        selectedVersion,
+        affinitySeconds: service.affinitySeconds,
+        priorityClassName: priorityClassOf(service.priority, priorityPlatform(config)),
+      },
+      // A Service selects a version once that is ready.
+      {
+        provider,
+        dependsOn: workloads.get(name)?.resourcesOf(selectedVersion === undefined ? [] : [selectedVersion]) ?? [],
+      },
+    );
+  }
 }
 
 function createIngress(

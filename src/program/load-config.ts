@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { isPreview } from "./known-value.ts";
 import type { ManifestSources } from "../plan/calls/index.ts";
+import type { HostLogin } from "../plan/ingress/index.ts";
 import type {
   ExistingControlPlaneArgs,
   KubeadmControlPlaneArgs,
@@ -57,7 +58,7 @@ type StackControlPlane = (
       })
 ) &
   Partial<Pick<ExistingCluster, "dnsCaches" | "dnsPods" | "dnsOnNode" | "apiPorts" | "policyEnforcer">> & {
-    readonly login?: object;
+    readonly login?: HostLogin;
   };
 
 /** A configuration whose secrets are secret outputs, as components expect them. */

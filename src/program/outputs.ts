@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { hostPortUrls } from "../plan/ingress/index.ts";
 import { type AccessPoint, accessPoints } from "../plan/urls/index.ts";
 import { runnerOf } from "../config/runner.ts";
 import { type BalancedService, balancerAddress } from "./cluster/balancer-address.ts";
@@ -48,7 +49,7 @@ function endpointOutputs(context: StackContext, services: CreatedServices): Pick
       portForward[name] = found.apply((known) => (known === undefined ? accessPoint.portForward : undefined));
     }
   }
-  return { urls, portForward };
+  return { urls: { ...hostPortUrls(context.config), ...urls }, portForward };
 }
 
 function balancedUrl(

@@ -11,7 +11,12 @@ import { alertSilence, backupSilence } from "../plan/monitoring/rules/index.ts";
 import { admissionWarnings } from "../plan/security/index.ts";
 import { serviceHints, workloadWarnings } from "../plan/services/index.ts";
 import { ignoredReplicaWarnings, scheduleWarnings } from "../plan/workloads/index.ts";
-import { hostServiceWarnings, ignoredAnnotationWarnings, ingressHints } from "../plan/ingress/index.ts";
+import {
+  hostServiceWarnings,
+  ignoredAnnotationWarnings,
+  ingressHints,
+  servicePortWarnings,
+} from "../plan/ingress/index.ts";
 import { missingAddonWarnings } from "../config/missing-addons.ts";
 import { runnerOf } from "../config/runner.ts";
 import type { StackConfig } from "./load-config.ts";
@@ -52,6 +57,7 @@ export function logWarnings(config: StackConfig): void {
     ...ignoredAnnotationWarnings(config),
     ...authUrlWarnings(config),
     ...hostServiceWarnings(config),
+    ...servicePortWarnings(config),
     ...missingAddonWarnings(config),
     ...admissionWarnings(config),
     ...foreignReferenceWarnings(config),

@@ -13,7 +13,7 @@ test("Pulumi.prod.yaml installs all that it uses", () => {
 
 test("its earlier version is valid, and each thing that its new cluster lacks is named", () => {
   expect(missingAddonWarnings(parseConfig(stackSections("prod")))).toEqual([
-    expect.stringMatching(/metricsdemo.expose .* a load balancer .*hostPorts/),
+    expect.stringMatching(/metricsdemo.expose .* a load balancer .*expose: \{ hostPorts: \[PORT\] \}/),
     expect.stringMatching(/svca.ingress .* class nginx .*traefik/),
     expect.stringMatching(/svca.ingress.tls.issuer .* letsencrypt .*acme.email/),
     expect.stringMatching(/mesh.mode existing .* install$/),

@@ -16,7 +16,7 @@ import { policyEnforcerWarnings } from "../../plan/platform/index.ts";
 import type { ControlPlanePlan } from "../../plan/control-plane/layout/index.ts";
 import { refuse } from "../../plan/util/index.ts";
 import { capacityTable } from "../../plan/capacity/index.ts";
-import { hostServiceWarnings } from "../../plan/ingress/index.ts";
+import { hostServiceWarnings, servicePortWarnings } from "../../plan/ingress/index.ts";
 import { capacityOf, reportCapacity } from "../../operations/deploy/check-capacity.ts";
 import { queryStack, clusterJson } from "../../operations/hosts/query-cluster.ts";
 import { stackOnHosts } from "../../operations/control-plane/stack-on-hosts.ts";
@@ -93,7 +93,12 @@ export async function plan(argv: string[]): Promise<number> {
       capacity: capacity?.rows,
       ...(cluster && { cluster: clusterJson(cluster) }),
     });
-    for (const warning of [...policyEnforcerWarnings(controlPlane), ...hostServiceWarnings(config), ...missing])
+    for (const warning of [
+      ...policyEnforcerWarnings(controlPlane),
+      ...hostServiceWarnings(config),
+      ...servicePortWarnings(config),
+      ...missing,
+    ])
       printToStderr(`warning: ${warning}`);
     printLine(json ? JSON.stringify(document(), null, 2) : page().trimEnd());
     reportCapacity(run, capacity && { ...capacity, outlook: [] });

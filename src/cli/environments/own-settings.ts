@@ -299,9 +299,14 @@ function setPorts(draft: Draft, { cluster, first: { config }, neighbors }: Exten
     used.add(port);
     return port;
   };
-  for (const [name, { expose, servicePort }] of Object.entries(config.services)) {
-    if (expose === undefined) continue;
+  for (const [name, { expose, hostPorts, servicePort }] of Object.entries(config.services)) {
     const path = ["services", name, "expose"];
+    if (hostPorts !== undefined) {
+      // A port of the hosts belongs to one stack.
+      draft.set(path, undefined);
+      draft.set(["services", name, "exposedTo"], undefined);
+    }
+    if (expose === undefined) continue;
     draft.set([...path, "address"], undefined);
     const port = free(expose.port);
     const ports = (expose.ports ?? []).map((item) => ({ ...item, port: free(item.port) }));

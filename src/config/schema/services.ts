@@ -1,4 +1,5 @@
 import { podGraceSeconds } from "../../plan/enums/index.ts";
+import { isMapping } from "../../plan/util/index.ts";
 import { annotations, imageName, placement, processKeys, versionResources } from "./containers.ts";
 import { exposedPorts, listeningKeys } from "./listening.ts";
 import {
@@ -18,6 +19,7 @@ import {
   mapping,
   named,
   processEnvironment,
+  sourceRanges,
   subnet,
   text,
   textOr,
@@ -44,8 +46,9 @@ const exposeKeys = {
 };
 export const expose = mapping(exposeKeys);
 
-const exposeOfService = mapping({
+const exposeByBalancer = mapping({
   ...exposeKeys,
+  port: exposeKeys.port.describe("Port of the load balancer. Required without `hostPorts`."),
   ports: exposedPorts
     .optional()
     .describe(
@@ -57,6 +60,21 @@ const exposeOfService = mapping({
       "Whether the load balancer has its own Service, `NAME-outside`, with only the exposed ports. Otherwise it also listens on the service's other `ports`, which only the NetworkPolicy closes. A change replaces it. Default: false, unless `servicePort` differs.",
     ),
 });
+
+const exposeOnHosts = mapping({
+  hostPorts: exposedPorts
+    .min(1, { error: "a list with at least one port; add one, or remove expose" })
+    .describe(
+      'Ports that your own servers open for it, instead of a load balancer and its keys: `[1883, "5683/UDP"]`, or `{ port: 2222, targetPort: 22 }` for another port of the container.',
+    ),
+  sourceRanges: sourceRanges()
+    .optional()
+    .describe("Addresses and ranges of the clients that may connect to `hostPorts`. Default: all."),
+});
+
+const exposeOfService = forms([exposeByBalancer, exposeOnHosts], (value, [byBalancer, onHosts]) =>
+  isMapping(value) && ("hostPorts" in value || "sourceRanges" in value) ? onHosts : byBalancer,
+);
 
 /** An external destination that a service connects to. */
 export const outbound = mapping({
@@ -260,7 +278,9 @@ export const serviceSchema = mapping({
     ),
   autoscale: autoscale.optional().describe("Horizontal autoscaling (HorizontalPodAutoscaler)."),
   ...listeningKeys,
-  expose: exposeOfService.optional().describe("Exposes it outside the cluster with a Service of type LoadBalancer."),
+  expose: exposeOfService
+    .optional()
+    .describe("Exposes it outside the cluster: with a Service of type LoadBalancer, or at ports of your own servers."),
   servicePort: integer(1, 65535, 80)
     .optional()
     .describe(

@@ -90,6 +90,18 @@ export function subnet(example: string) {
   return z.string(message).refine((value) => parseSubnet(value) !== undefined, message);
 }
 
+/** The clients that may connect. Each address becomes a range of its own. */
+export function sourceRanges() {
+  const message = allowed("an IPv4 address, or a range (CIDR) that starts with its network address", "198.51.100.0/24");
+  const range = z
+    .string(message)
+    .overwrite((typed) => (parseAddress(typed) === undefined ? typed : `${typed}/32`))
+    .refine((value) => parseSubnet(value) !== undefined, message);
+  return list(range, "addresses and ranges").min(1, {
+    error: "a list with at least one address or range; add one, or remove the key to allow every address",
+  });
+}
+
 /** Facts about schemas that zod does not store; a copy of a schema, such as `describe` returns, has those of the original. */
 class Facts<Fact> {
   readonly #known = new WeakMap<z.core.$ZodType, Fact>();

@@ -11,6 +11,7 @@ import { findOutdated, readClaims } from "./outdated-migrations.ts";
 import { defaultsOfValues } from "../../config/schema/editions.ts";
 import { isRollback } from "../../config/rollback-run.ts";
 import { refuseRejectedPasswords } from "./rejected-passwords.ts";
+import { refuseTakenPorts } from "./taken-ports.ts";
 import { refuseTakenRoutes } from "./taken-routes.ts";
 
 /** Plans the changes of a session's objects, including the fields that kubectl added to them and the jobs that run again. Changes nothing. */
@@ -36,6 +37,7 @@ export async function planStack(
     isRollback(session.config.values),
   );
   await refuseTakenRoutes(kubectl, home, plan.changes);
+  await refuseTakenPorts(kubectl, home, plan.changes);
   await refuseRejectedPasswords(session, kubectl, waves, plan);
   const found = await findKubectlFields(kubectl, plan.changes);
   const areRemoved = defaultsOfValues(session.config.values).removesKubectlFields;

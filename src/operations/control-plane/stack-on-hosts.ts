@@ -1,7 +1,7 @@
 import type { Config } from "../../config/parse.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { StackOnHosts } from "../../plan/control-plane/index.ts";
-import { hostnamesOf, stackIngresses } from "../../plan/ingress/index.ts";
+import { hostnamesOf, servicesOnHosts, stackIngresses } from "../../plan/ingress/index.ts";
 import { classlessClaims } from "../../plan/platform/index.ts";
 import { statusOf } from "../../engine/kubernetes/live-fields.ts";
 import { nodeVolumes } from "../../engine/kubernetes/local-volumes.ts";
@@ -15,8 +15,18 @@ export async function stackOnHosts(config: Config, kubectl?: Pick<Kubectl, "list
   const live = kubectl ? await kubectl.list("persistentvolumes", {}, { timeoutSeconds: 5 }).catch(() => []) : [];
   const placed = nodeVolumes(live.filter((volume) => statusOf(volume).phase === "Bound"));
   const hosts = new Map(placed.map(({ namespace, claim, node }) => [`${namespace}/${claim}`, node]));
+  const servicePorts = servicesOnHosts(config.services).flatMap(({ name, ports, sourceRanges = ["anywhere"] }) =>
+    ports.map(({ port, protocol }) => ({
+      port: String(port),
+      protocol,
+      on: "all nodes",
+      from: sourceRanges.join(", "),
+      what: `service ${name}`,
+    })),
+  );
   return {
     ingressPorts: hostPorts === true ? [httpPort, httpsPort] : [],
+    ...(servicePorts.length > 0 && { servicePorts }),
     hostnames: [...new Set(Object.values(stackIngresses(config)).flatMap(hostnamesOf))].sort(),
     volumes: [...new Set([...planned, ...hosts.keys()])].sort().map((claim) => ({ claim, host: hosts.get(claim) })),
   };

@@ -48,8 +48,8 @@ export type Endpoint =
   | Peer
   /** Every pod of a namespace. */
   | { readonly kind: "everyone"; readonly place: NamespaceRole }
-  /** Clients that connect to an exposed port from outside the cluster. */
-  | { readonly kind: "outside" }
+  /** Clients that connect to an exposed port from outside the cluster; with `subnets`, only from these. */
+  | { readonly kind: "outside"; readonly subnets?: readonly string[] | undefined }
   /** The cluster's own ingress controller; without a namespace, the location of its pods is unknown. */
   | { readonly kind: "controller"; readonly namespace: string | undefined }
   | { readonly kind: "subnet"; readonly subnet: string }

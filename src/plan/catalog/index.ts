@@ -20,9 +20,11 @@ export {
 export { healthPath, pageImage, pagesPaths, pagesServerConfig } from "./pages-server.ts";
 export {
   addressPublisher,
+  addressPublisherResources,
   bindsHostPorts,
   hasHostService,
   type HostIngress,
+  hostServiceClass,
   ingressHealthPort,
   type IngressPorts,
   type PlatformInputs,

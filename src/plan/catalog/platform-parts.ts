@@ -26,6 +26,12 @@ export const hasHostService = ({ expose, surges }: HostIngress = {}): boolean =>
 /** The pod that writes the hosts' addresses into that Service, which has the same name. */
 export const addressPublisher = part("ingress", "traefik-hosts");
 
+/** The CPU request and the memory limit of such a pod. */
+export const addressPublisherResources = { cpuMillis: 10, memoryMiB: 256 } as const;
+
+/** The `loadBalancerClass` of a Service at the hosts' addresses. Other load balancers ignore a class that is not theirs. */
+export const hostServiceClass = "quorum.dev/hosts";
+
 /** Settings of a stack that determine which of these components it has, and which of their ports are exposed. */
 export interface PlatformInputs {
   readonly ingress: {

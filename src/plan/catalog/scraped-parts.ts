@@ -12,6 +12,10 @@ export const nodePorts = {
   nodeExporter: parts.nodeExporter.port,
 } as const;
 
+/** Further ports of every node, which Prometheus does not scrape there. */
+export const kubeProxyHealthPort = 10_256;
+export const metallbPorts = { members: 7946, metrics: 9120 } as const;
+
 /** CoreDNS's metrics port. */
 export const coreDnsMetricsPort = 9153;
 

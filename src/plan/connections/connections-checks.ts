@@ -105,7 +105,8 @@ function namespaceProblems(
       ? [problemAt(`${key}.${index}`, { value: `"${exposure}"`, rule: "it is already listed", fix: "remove it" })]
       : [],
   );
-  if (item.expose !== undefined && !exposures.includes("outside")) {
+  const isExposed = (item.expose ?? item.hostPorts) !== undefined;
+  if (isExposed && !exposures.includes("outside")) {
     problems.push(
       problemAt(key, {
         value: shown,
@@ -125,7 +126,7 @@ function namespaceProblems(
   }
   // Only an existing controller can be outside the pod network.
   const comesFromOutside = item.ingress !== undefined && controller === "existing";
-  if (item.expose === undefined && !comesFromOutside && exposures.includes("outside")) {
+  if (!isExposed && !comesFromOutside && exposures.includes("outside")) {
     problems.push(
       problemAt(key, {
         value: shown,

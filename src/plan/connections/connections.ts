@@ -34,7 +34,7 @@ import type { ExternalHosts } from "./external-connections.ts";
 import type { EtcdJobControlPlane } from "../control-plane/etcd-jobs/index.ts";
 import type { BackedUpService } from "../platform/index.ts";
 import { type Client, clientConnections } from "./client-connections.ts";
-import { type ExposedPort, hasPeers, type PortedService, portsOf } from "../services/index.ts";
+import { type ExposedPort, hasPeers, type HostPorts, type PortedService, portsOf } from "../services/index.ts";
 import { parts, platformParts, ports } from "../catalog/index.ts";
 import { controllerOf, platformConnections, type PlatformSettings } from "./platform-connections.ts";
 
@@ -42,6 +42,7 @@ import { controllerOf, platformConnections, type PlatformSettings } from "./plat
 export interface ServiceConnections
   extends BackedUpService, PortedService, Omit<JobConnections, "call">, Slice<ServiceKeys, "exposedTo?" | "traces?"> {
   readonly expose?: { readonly ports?: readonly ExposedPort[] | undefined } | undefined;
+  readonly hostPorts?: HostPorts | undefined;
   readonly ingress?: Certified["ingress"];
   /** Clients in namespaces outside the stack. @default none */
   readonly calledFrom?: readonly Client[] | undefined;
@@ -115,8 +116,12 @@ function withTraefik(connection: Connection, { ingress }: ConnectionSettings): C
 }
 
 /** Sources of requests to a service, in addition to its callers. */
-export function exposedTo(item: Pick<ServiceConnections, "expose" | "ingress" | "exposedTo">): readonly string[] {
-  return item.exposedTo ?? [...(item.expose ? ["outside"] : []), ...(item.ingress ? ["ingress"] : [])];
+export function exposedTo(
+  item: Pick<ServiceConnections, "expose" | "hostPorts" | "ingress" | "exposedTo">,
+): readonly string[] {
+  return (
+    item.exposedTo ?? [...((item.expose ?? item.hostPorts) ? ["outside"] : []), ...(item.ingress ? ["ingress"] : [])]
+  );
 }
 
 /** Access to the cluster's DNS for all pods of a namespace. */
@@ -140,7 +145,11 @@ function connectionsOfService(name: string, item: ServiceConnections, settings: 
   const [main] = portsOf(item);
   if (main !== undefined) {
     const { port, protocol } = main;
-    if (locations.includes("outside")) {
+    if (item.hostPorts !== undefined) {
+      const clients: Endpoint = { kind: "outside", subnets: item.hostPorts.sourceRanges };
+      for (const exposed of item.hostPorts.ports)
+        from.push({ ...tcp(clients, own, exposed.targetPort, `${key}.expose.hostPorts`), protocol: exposed.protocol });
+    } else if (locations.includes("outside")) {
       from.push({ ...tcp(outside, own, port, `${key}.exposedTo`), protocol });
       for (const exposed of item.expose?.ports ?? [])
         from.push({ ...tcp(outside, own, exposed.targetPort, `${key}.expose.ports`), protocol: exposed.protocol });

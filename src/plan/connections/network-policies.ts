@@ -166,6 +166,7 @@ function peersOf(
     case "everyone":
       return [namespaceCalled(names[endpoint.place])];
     case "outside":
+      if (endpoint.subnets !== undefined) return endpoint.subnets.map((subnet) => outOfCluster(subnet, inside));
       // Requests through a load balancer may come from a node.
       return selectsNodes ? [{ ipBlock: { cidr: anyAddress } }] : undefined;
     case "controller":

@@ -40,13 +40,16 @@ import { type Certified, challengeGraph } from "./challenge-connections.ts";
 import { exporterGraph, type ExporterInputs } from "./exporter-connections.ts";
 import { type MeshConnectionInputs, meshGraph } from "./mesh-connections.ts";
 import { monitoringGraph } from "./monitoring-connections.ts";
+import { type PortOpener, servicesOnHosts } from "../ingress/index.ts";
 import { clusterRegistry, runsClusterRegistry } from "../images/index.ts";
 
 /** Settings that determine the connections of platform components. */
 export interface PlatformSettings extends ExporterInputs, Pick<MeshConnectionInputs, "mesh" | "namespaces"> {
   /** Manifests and charts. @default none */
   readonly additions?: ManifestSources | undefined;
-  readonly services: Readonly<Record<string, BackedUpService & Certified & { readonly mesh?: boolean | undefined }>>;
+  readonly services: Readonly<
+    Record<string, BackedUpService & Certified & PortOpener & { readonly mesh?: boolean | undefined }>
+  >;
   readonly security?: { readonly generatedSecrets: Readonly<Record<string, GeneratedSecretSettings>> } | undefined;
   readonly backup?:
     | {
@@ -119,11 +122,17 @@ export function catalogGraph(
   };
 }
 
-/** The pod that writes the addresses of Traefik's Service only connects to the API server. */
-function addressPublisherPart({ ingress }: PlatformSettings, network: ClusterNetwork): Graph {
-  if (ingress.controller !== "traefik" || !hasHostService(ingress)) return emptyGraph;
-  const connections = callsApiServer(addressPublisher, network, "quorum:ingress.expose.hostPorts");
-  return { parties: [addressPublisher], connections };
+/** The pods that write the hosts' addresses into a Service only connect to the API server. */
+function addressPublisherPart({ ingress, services }: PlatformSettings, network: ClusterNetwork): Graph {
+  const ofTraefik = ingress.controller === "traefik" && hasHostService(ingress);
+  const publishers = [
+    ...(ofTraefik ? [{ publisher: addressPublisher, key: "quorum:ingress.expose.hostPorts" }] : []),
+    ...servicesOnHosts(services),
+  ];
+  return {
+    parties: publishers.map(({ publisher }) => publisher),
+    connections: publishers.flatMap(({ publisher, key }) => callsApiServer(publisher, network, key)),
+  };
 }
 
 /** Volume backups and their drills can connect to their repository; in the cluster, a dump only to its database. */

@@ -126,13 +126,9 @@ export function formatPlan(
         ["port", "", "on", "from", "for"],
         [
           ...(ingressPorts.length > 0 ? [[ingressPorts.join(", "), "TCP", "all nodes", "anywhere", "ingress"]] : []),
-          ...openPorts(plan, stack, sshPort).map(({ port, protocol, on, from, what }) => [
-            port,
-            protocol,
-            on,
-            from,
-            what,
-          ]),
+          ...[...(onHosts.servicePorts ?? []), ...openPorts(plan, stack, sshPort)].map(
+            ({ port, protocol, on, from, what }) => [port, protocol, on, from, what],
+          ),
         ],
       ),
       ...(plan.firewall

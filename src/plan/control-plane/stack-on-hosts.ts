@@ -1,10 +1,13 @@
 import { type ControlPlanePlan, type PlannedHost, publicAddressOf, internalEndpoint } from "./layout/index.ts";
+import type { OpenPort } from "./firewall.ts";
 import { isPrivateAddress, parseAddress } from "../util/index.ts";
 
 /** What a plan shows of the stack that runs on its hosts. */
 export interface StackOnHosts {
   /** Ports at which every node serves the ingress. */
   readonly ingressPorts: readonly number[];
+  /** Ports that the nodes open for services. @default none */
+  readonly servicePorts?: readonly OpenPort[];
   /** The table that compares its requests with the hosts; undefined if their sizes are unknown. */
   readonly capacity?: string | undefined;
   readonly hostnames: readonly string[];

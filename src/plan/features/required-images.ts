@@ -34,7 +34,14 @@ export interface ImageInputs extends Slice<StackKeys, "storage.provisioner" | "m
   readonly security: { readonly generatedSecrets: Readonly<Record<string, unknown>> };
   readonly backup?: object | undefined;
   readonly registry?: { readonly kind: "distribution" | "harbor" } | undefined;
-  readonly services?: Readonly<Record<string, ServiceImages & { readonly ingress?: object | undefined }>> | undefined;
+  readonly services?:
+    | Readonly<
+        Record<
+          string,
+          ServiceImages & { readonly ingress?: object | undefined; readonly hostPorts?: object | undefined }
+        >
+      >
+    | undefined;
   readonly ui: { readonly headlamp: { readonly enabled: boolean } };
   readonly controlPlane: EtcdJobControlPlane &
     EnforcedNetwork &
@@ -56,6 +63,7 @@ export function appImages(config: Omit<ImageInputs, "monitoring">): string[] {
     ...(controlPlane.mode === "kubeadm" ? [...controlPlaneImages, ...hostStepImages(controlPlane)] : []),
     ...etcdJobImages(controlPlane),
     ...(builds || Object.keys(security.generatedSecrets).length > 0 ? ["node"] : []),
+    ...(Object.values(config.services ?? {}).some(({ hostPorts }) => hostPorts !== undefined) ? ["node"] : []),
     ...(runsClusterRegistry(images) ? ["registry"] : []),
     ...Object.values(platformImages).flatMap((imagesOf) => imagesOf(config)),
     ...Object.values(config.jobs ?? {}).flatMap((job) => jobImage(job, images) ?? []),

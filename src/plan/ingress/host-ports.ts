@@ -1,7 +1,7 @@
 import { type Connection, type Endpoint, isPeer, tcp, within } from "../calls/index.ts";
 import { hasHostService, type HostIngress, platformParts } from "../catalog/index.ts";
-import { type HostSettings, isNode, type KubeadmSettings, publicAddressOf } from "../control-plane/layout/index.ts";
-import { isPrivateAddress, list, oneProblem, parseAddress, type Problem } from "../util/index.ts";
+import { addressesOf, isNode, type KubeadmSettings, publicAddressOf } from "../control-plane/layout/index.ts";
+import { isPrivateAddress, list, oneProblem, type Problem } from "../util/index.ts";
 import type { IngressKeys, SharedIngress } from "./ingress.ts";
 
 export interface HostPortSettings {
@@ -20,11 +20,6 @@ export function hostPortAddresses({ ingress, controlPlane }: HostPortSettings): 
     .map(publicAddressOf)
     .sort();
 }
-
-const addressesOf = ({ address, addresses = [], sshAddress = address }: HostSettings): string[] =>
-  [...new Set([address, sshAddress, ...addresses])].filter(
-    (item) => parseAddress(item) !== undefined && !item.startsWith("127."),
-  );
 
 /**
  * The addresses of Traefik's Service on the hosts; undefined without that Service. Private ones are included: NAT and a provider's

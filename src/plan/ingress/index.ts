@@ -26,6 +26,15 @@ export {
   hostServiceAddresses,
   hostServiceWarnings,
 } from "./host-ports.ts";
+export {
+  type HostLogin,
+  hostPortUrls,
+  type PortOpener,
+  servicePortAddresses,
+  servicePortProblems,
+  servicePortWarnings,
+  servicesOnHosts,
+} from "./service-ports.ts";
 export { ingressOffer, routedNamespaceRoles, routesLabel } from "./tenant-routes.ts";
 export {
   acmeHold,

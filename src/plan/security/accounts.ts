@@ -57,7 +57,7 @@ function systemRules(role: Role): Rule[] {
   ];
 }
 
-/** A tenant reads the owner's offer and the hostnames of other stacks, and releases its held orders of certificates. */
+/** A tenant reads the owner's offer and the hostnames and ports of other stacks, and releases its held orders of certificates. */
 function tenantRules(role: Role, namespace: string): Rule[] {
   const hold = {
     apiGroups: ["admissionregistration.k8s.io"],
@@ -67,6 +67,7 @@ function tenantRules(role: Role, namespace: string): Rule[] {
   };
   return [
     { apiGroups: ["scheduling.k8s.io"], resources: ["priorityclasses"], verbs: read },
+    { apiGroups: [""], resources: ["services"], verbs: ["list"] },
     { apiGroups: ["networking.k8s.io"], resources: ["ingresses"], verbs: read },
     { apiGroups: ["gateway.networking.k8s.io"], resources: ["httproutes"], verbs: read },
     ...(role === "deploy" ? [hold] : []),

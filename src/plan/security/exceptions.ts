@@ -1,5 +1,5 @@
 import { etcdJobNames } from "../control-plane/etcd-jobs/index.ts";
-import { appNamespaceRoles, isAppNamespaceRole, type NamespaceRole } from "../calls/index.ts";
+import { appNamespaceRoles, isAppNamespaceRole, type NamespaceRole, type Peer } from "../calls/index.ts";
 import {
   addressPublisher,
   bindsHostPorts,
@@ -17,6 +17,7 @@ import {
   rows,
 } from "../catalog/index.ts";
 import { certManagerChart } from "../enums/index.ts";
+import { type PortOpener, servicesOnHosts } from "../ingress/index.ts";
 import { lessRestricted, lessRestrictedNamespaceRoles } from "./namespaces.ts";
 import { policyEnforcer } from "../platform/index.ts";
 
@@ -42,6 +43,7 @@ export interface ExceptionInputs {
   /** Whether the stack knows the addresses of its nodes, as it does if it creates them. */
   readonly nodesKnown: boolean;
   readonly ingress?: HostIngress & { readonly acme?: object | undefined };
+  readonly services?: Readonly<Record<string, PortOpener>>;
   /** Whether its Traefik has an `auth-url` outside the cluster. @default false */
   readonly asksOutside?: boolean;
   /** ServiceEntries through which dumps in a mesh reach their repository. */
@@ -124,13 +126,13 @@ const onHostPorts: Placed = {
   reason: "Traefik listens at ports of the hosts (quorum:ingress.expose.hostPorts)",
 };
 
-const ofAddressPublisher: Placed = {
+const ofAddressPublisher = ({ place, app }: Peer): Placed => ({
   rule: "probes",
   kind: "Deployment",
-  place: addressPublisher.place,
-  name: addressPublisher.app,
+  place,
+  name: app,
   reason: "it only writes the status of a Service, and gets no requests",
-};
+});
 
 const certManager = `${certManagerChart.namespace}/${certManagerChart.name}`;
 const ofCertManager: readonly Placed[] = [
@@ -175,6 +177,7 @@ export function ownExceptions({
   nodesKnown,
   storage,
   ingress,
+  services = {},
   exporters,
   asksOutside = false,
   backupEntries = [],
@@ -209,7 +212,8 @@ export function ownExceptions({
       name,
     })),
     ...(ingress?.acme === undefined ? [] : ofCertManager),
-    ...(hasHostService(ingress) ? [ofAddressPublisher] : []),
+    ...(hasHostService(ingress) ? [ofAddressPublisher(addressPublisher)] : []),
+    ...servicesOnHosts(services).map(({ publisher }) => ofAddressPublisher(publisher)),
     ...(bindsHostPorts(ingress) ? [namespace(namespaces.ingress, onHostPorts.reason), onHostPorts] : []),
     ...(exporters?.sites.length ? [publicChecks] : []),
     ...(asksOutside ? [signInChecks] : []),

@@ -7,7 +7,8 @@ import {
   type NamespaceRole,
 } from "../calls/index.ts";
 import { type MonitoringPart, type MonitoringPods, nodePods, ownPods } from "../monitoring/sizing/index.ts";
-import { hasEgressGateway, isMeshed, type MeshMode } from "../catalog/index.ts";
+import { addressPublisherResources, hasEgressGateway, isMeshed, type MeshMode } from "../catalog/index.ts";
+import { type PortOpener, servicesOnHosts } from "../ingress/index.ts";
 import { type EtcdJobControlPlane, etcdJobRequests } from "../control-plane/etcd-jobs/index.ts";
 import type { ContainerRequests } from "../objects/index.ts";
 import { type StackWorkload, stackWorkloads, type WorkloadSources } from "../workloads/index.ts";
@@ -47,7 +48,9 @@ export interface Quantities {
 
 /** Settings of a configuration that determine how much its pods need. */
 export interface QuotaInputs extends Omit<WorkloadSources, "backup"> {
-  readonly services: Readonly<Record<string, WorkloadSources["services"][string] & { readonly expose?: unknown }>>;
+  readonly services: Readonly<
+    Record<string, WorkloadSources["services"][string] & PortOpener & { readonly expose?: unknown }>
+  >;
   readonly monitoring: MonitoringPods;
   readonly registry?: { readonly storageGiB: number } | undefined;
   readonly mesh?: MeshPods | undefined;
@@ -137,7 +140,11 @@ function appsNeed(namespaceRole: AppNamespaceRole, inputs: QuotaInputs, nodes: n
     return { ...times({ ...pod, pods: containers.length > 0 ? 1 : 0 }, pods + surge), storageGiB };
   };
   const workloads = countedWorkloads(inputs).filter((workload) => workload.place === namespaceRole);
-  return { ...sum(workloads.map(needOfWorkload)), loadBalancers: loadBalancersIn(namespaceRole, inputs) };
+  const onHosts = servicesOnHosts(inputs.services).filter(({ publisher }) => publisher.place === namespaceRole);
+  return sum([
+    { ...sum(workloads.map(needOfWorkload)), loadBalancers: loadBalancersIn(namespaceRole, inputs) },
+    times({ ...podsNeed(addressPublisherResources), loadBalancers: 1 }, onHosts.length),
+  ]);
 }
 
 /** Kinds whose pods share their claims. Those of a StatefulSet, and of most operators, each have their own. */

@@ -32,7 +32,7 @@ type MapSources = NodeSources & {
 };
 
 /** The keys with which users declare connections. Those of DNS, the monitoring and the mesh would hide them on the map. */
-const declaringKey = /^quorum:(\w+\.[^.]+)\.(calls?|outbound|calledFrom|exposedTo|expose\.ports)$/;
+const declaringKey = /^quorum:(\w+\.[^.]+)\.(calls?|outbound|calledFrom|exposedTo|expose\.\w+)$/;
 
 const visitors: MapNode = { id: "visitors", kind: "visitors", name: "visitors", workloads: [] };
 
@@ -53,7 +53,7 @@ export function planServiceMap(sources: MapSources, connections: readonly Connec
     const [from, to] =
       key === "calledFrom"
         ? [nodeAt(connection.from), owner]
-        : key === "exposedTo" || key === "expose.ports"
+        : key === "exposedTo" || key?.startsWith("expose.") === true
           ? [visitors, owner]
           : [owner, nodeAt(connection.to, connection.external)];
     return from === undefined || to === undefined || from === to ? [] : [{ from, to, connection }];

@@ -86,6 +86,13 @@ export interface ExposedPort {
   readonly protocol: Transport;
 }
 
+/** The ports that the hosts open for a service. */
+export interface HostPorts {
+  readonly ports: readonly ExposedPort[];
+  /** CIDR ranges of the clients that may connect. @default all */
+  readonly sourceRanges?: readonly string[] | undefined;
+}
+
 /** Settings of a service that determine where its Service listens. */
 export interface ReachedService extends PortedService {
   readonly servicePort?: number | undefined;
@@ -100,7 +107,10 @@ export interface ReachedService extends PortedService {
 
 /** `ports` of a service with those that only `expose.ports` lists. */
 export function withExposedPorts(
-  service: ReachedService & { readonly ports: Readonly<Record<string, PortSettings>> },
+  service: PortedService & {
+    readonly ports: Readonly<Record<string, PortSettings>>;
+    readonly expose?: Partial<NonNullable<ReachedService["expose"]>> | undefined;
+  },
 ): Readonly<Record<string, PortSettings>> {
   const known = portsOf(service).map(({ port, protocol }) => `${port}/${protocol}`);
   const added = (service.expose?.ports ?? []).filter(

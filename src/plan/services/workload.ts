@@ -134,6 +134,8 @@ export function workloadNames(name: string) {
     peers: `${name}-peers`,
     /** Service of type LoadBalancer, if it is not the one inside the cluster. */
     outside: `${name}-outside`,
+    /** Service at the ports of the hosts, and the Deployment that writes its addresses. */
+    hosts: `${name}-hosts`,
     /** A Deployment's claim; those of a StatefulSet are `<volume>-<service>-<number>`. */
     claim: (volume: string) => `${name}-${volume}`,
     configPath: `/etc/${name}`,

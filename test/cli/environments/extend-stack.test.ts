@@ -184,6 +184,19 @@ describe("the new stack", () => {
     expect(Object.keys(own)).toEqual(["quorum:extends", "quorum:controlPlane", "quorum:images", "quorum:platform"]);
   });
 
+  test("opens none of the first one's ports of the hosts", () => {
+    const controlPlane = { ...dev.controlPlane, local: false, ssh: { agent: true } };
+    const services = { db: { ...db, expose: { hostPorts: [5432] }, exposedTo: ["outside"] } };
+    const { config } = extend({
+      controlPlane,
+      services,
+      images: { ...dev.images, digests: "allowed" },
+      monitoring: { alertmanager: { unattended: true } },
+    });
+    expect(config.services["db"]).toMatchObject({ port: 5432 });
+    expect(config.services["db"]).not.toHaveProperty("hostPorts");
+  });
+
   const traefik = { ingress: { controller: "traefik" }, monitoring: { grafana: { expose: { port: 3001 } } } };
 
   test("on the first one's cluster has free ports, and nothing cluster-wide", () => {

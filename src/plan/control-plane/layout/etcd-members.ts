@@ -40,7 +40,7 @@ export const firstPorts: Readonly<Record<EtcdCluster, EtcdMember["ports"]>> = {
   main: { client: 2379, peer: 2380, metrics: 2381 },
   events: { client: 2479, peer: 2480, metrics: 2481 },
 };
-const firstApiPorts: ApiInstance["ports"] = { api: apiPort, controllerManager: 10_257, scheduler: 10_259 };
+export const firstApiPorts: ApiInstance["ports"] = { api: apiPort, controllerManager: 10_257, scheduler: 10_259 };
 export const portStep = 10;
 
 /**

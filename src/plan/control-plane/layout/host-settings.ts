@@ -141,6 +141,8 @@ export interface KubeadmSettings extends HardeningSettings {
     readonly plugin: "routed" | "flannel" | "wireguard" | "none";
     /** Whether hosts close the cluster's ports to other machines. @default false */
     readonly firewall?: boolean | undefined;
+    /** CIDR ranges from which the firewall accepts connections to the API, besides the hosts and pods. @default all */
+    readonly apiSourceRanges?: readonly string[] | undefined;
   };
   /** The firewall never closes the port of SSH. */
   readonly ssh?: object & { readonly port?: number };
@@ -198,6 +200,17 @@ export function publicAddressOf({
 }: Pick<HostSettings, "address" | "addresses" | "sshAddress">): string {
   const all = [...addresses, sshAddress, address].filter((item) => parseAddress(item) !== undefined);
   return all.find((item) => !isPrivateAddress(item)) ?? all[0] ?? address;
+}
+
+/** Every IPv4 address of a host that the stack file has. */
+export function addressesOf({
+  address,
+  addresses = [],
+  sshAddress = address,
+}: Pick<HostSettings, "address" | "addresses" | "sshAddress">): string[] {
+  return [...new Set([address, sshAddress, ...addresses])].filter(
+    (item) => parseAddress(item) !== undefined && !item.startsWith("127."),
+  );
 }
 
 /** Number of hosts that fit into a pod subnet. */

@@ -8,6 +8,8 @@ export {
   type EtcdMember,
   etcdMembers,
   etcdModeOf,
+  firstApiPorts,
+  firstPorts,
   portStep,
 } from "./etcd-members.ts";
 export type {

@@ -1,4 +1,5 @@
 import type { Call } from "../../calls/index.ts";
+import type { HostPorts } from "../../services/index.ts";
 import type { ServiceKeys, Slice, ValueOf } from "../../../config/schema/slice.ts";
 import type { canarySchema, match, routeSchema } from "../../../config/schema/traffic.ts";
 import type { external, jwt } from "../../../config/schema/mesh.ts";
@@ -73,6 +74,7 @@ export interface TrafficService
     ProxiedPorts,
     Slice<ServiceKeys, "versions?.*.weight?" | "canary?" | "mesh?" | "affinitySeconds?" | "headless?" | "exposedTo?"> {
   readonly calledFrom?: readonly { readonly namespace: string; readonly mesh?: boolean | undefined }[] | undefined;
+  readonly hostPorts?: HostPorts | undefined;
   readonly route?: RouteSettings | undefined;
   /** Whether each version has a Service of its own, which routes refer to. @default false */
   readonly versionServices?: boolean;

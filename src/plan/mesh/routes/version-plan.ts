@@ -21,7 +21,8 @@ export interface VersionPlan {
 
 /** The keys of a service whose clients connect to the pods of its Service themselves, as they have no proxy. */
 export function directClients(service: TrafficService, atEdge: boolean): string[] {
-  const { calledFrom = [], expose, exposedTo = [], ingress } = service;
+  const { calledFrom = [], exposedTo = [], ingress } = service;
+  const expose = service.expose ?? service.hostPorts;
   const isExposedTo = (place: "outside" | "ingress", key: object | undefined) =>
     key === undefined && exposedTo.includes(place);
   return [
