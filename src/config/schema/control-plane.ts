@@ -17,6 +17,7 @@ import {
   mapping,
   named,
   settings,
+  sourceRanges,
   list,
   hostname,
   variantError,
@@ -289,6 +290,11 @@ export const controlPlaneSchema = z.discriminatedUnion(
           .optional()
           .describe(
             "Whether each host closes the ports of etcd, the kubelet and metrics to machines outside the cluster, with nftables. `false` removes the rules. Default: true from edition 4 on, except on local hosts.",
+          ),
+        apiSourceRanges: sourceRanges()
+          .optional()
+          .describe(
+            "Addresses and ranges that may connect to the Kubernetes API (port 6443), besides the cluster's hosts and pods. Requires `firewall`; SSH stays open. Default: all.",
           ),
         enforcePolicies: flag()
           .optional()

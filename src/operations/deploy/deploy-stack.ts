@@ -26,8 +26,10 @@ import { StackLock } from "./stack-lock.ts";
  *   record   stores the result of the release, and its secrets                                changes records
  *   verify   without the Lease: old pods, first backups, certificates, URLs, and what is due
  */
-export async function deployStack(run: DeployRun, deployment: Deployment): Promise<WrittenRun> {
+export async function deployStack(given: DeployRun, deployment: Deployment): Promise<WrittenRun> {
   await using _logins = deployment.repairsHosts === true ? undefined : shareLogins();
+  await using cleanups = new AsyncDisposableStack();
+  const run = { ...given, cleanups };
   await using lock = await StackLock.open(run, deployment);
   const phase = phasesOf(run, deployment, lock);
   let loaded: LoadedRun | undefined;

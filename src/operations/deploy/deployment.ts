@@ -68,6 +68,8 @@ export interface Deployment {
 
 /** A run with the results that only the steps of a deployment read. */
 export interface DeployRun extends Run<DeployArguments> {
+  /** Set by `deployStack`, which disposes it last, however the run ends. */
+  readonly cleanups?: AsyncDisposableStack;
   /** Set by `checkHosts`, unless the stack uses an existing cluster. */
   readonly hosts?: HostCheck;
   /** Set by `skipUnchangedHosts`, if it has tried to log in to each host. */

@@ -15,6 +15,7 @@ import { recordEngine } from "../stack/open-engine.ts";
 import { protectTenants, requireOffer } from "../tenants/guard-tenants.ts";
 import { holdCertificates } from "./certificate-steps.ts";
 import { printAccessHints, resolveUrls } from "./access-hints.ts";
+import { refuseLockout, regainApiAccess } from "./api-access.ts";
 import { checkPolicy, checkPolicyUnderPulumi, confirmDataLoss } from "./check-plan.ts";
 import {
   checkHandover,
@@ -51,6 +52,7 @@ export const forPreview = (deployment: Deployment): Deployment => ({
     [deferHostSteps, previewDeferredSteps],
     [moveClusterRecord, previewRename],
     ...without(requireDeployAccess, fillLocalRegistry, ensureOwner, omitKnownAdvice, checkHosts, confirmDataLoss),
+    ...without(regainApiAccess, refuseLockout),
     ...(deployment.replaced ?? []),
   ]),
 });
@@ -65,6 +67,7 @@ export const underPulumi = (deployer: Deployer): Deployment => ({
     ...without(pinTags, chooseCluster, requireDeployAccess, ensureOwner, selectEngine, omitKnownAdvice),
     ...without(fillLocalRegistry, checkHandover, chooseSecrets, recoverSecrets, checkHosts, checkPublished),
     ...without(mirrorImages, buildBeforeHosts, copySecretsForBackups, resolveUrls, printAccessHints, printOutputs),
+    ...without(regainApiAccess, refuseLockout),
   ]),
 });
 
@@ -77,7 +80,7 @@ export const forSecrets = (secrets: ReadonlyMap<string, string>, followsPassword
   replaced: new Map([
     ...without(requireDeployAccess, omitKnownAdvice, requireOffer, fillLocalRegistry, protectTenants, checkPolicy),
     ...without(skipUnchangedHosts, checkHosts, printHostDifferences, mirrorImages, buildBeforeHosts),
-    ...without(holdCertificates, recordEngine, recordHostSteps),
+    ...without(holdCertificates, recordEngine, recordHostSteps, regainApiAccess, refuseLockout),
   ]),
 });
 

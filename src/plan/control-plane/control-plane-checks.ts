@@ -30,6 +30,7 @@ import {
   problemsBelow,
   type Subnet,
 } from "../util/index.ts";
+import { apiRangesKey } from "../enums/index.ts";
 import { hardeningProblems } from "./hardening/index.ts";
 
 /**
@@ -51,10 +52,20 @@ export function controlPlaneProblems(
     ...addressProblems(settings),
     ...podSubnetProblems(settings),
     ...localNetworkProblems(settings),
+    ...apiLimitProblems(settings),
     ...balancerProblems(settings, placements),
     ...layoutProblems(settings, placements),
     ...hardeningProblems(settings),
   ];
+}
+
+function apiLimitProblems({ network }: KubeadmSettings): Problem[] {
+  if (network.apiSourceRanges === undefined || network.firewall === true) return [];
+  return oneProblem(apiRangesKey, {
+    value: "set",
+    rule: "only quorum's firewall enforces it, which these hosts do not have",
+    fix: "set quorum:controlPlane.network.firewall to true, or remove it and limit the port in your own firewall",
+  });
 }
 
 const hostsKey = "quorum:controlPlane.hosts";

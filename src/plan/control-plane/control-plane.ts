@@ -48,6 +48,7 @@ export function planControlPlane(settings: KubeadmSettings): ControlPlanePlan {
     ...(settings.network.plugin === "flannel" && { overlay: true as const }),
     ...(settings.network.plugin === "wireguard" && { wireguard: true as const }),
     ...(settings.network.firewall !== undefined && { firewall: settings.network.firewall }),
+    ...(settings.network.apiSourceRanges && { apiSourceRanges: settings.network.apiSourceRanges }),
     ...(settings.install === true && { install: true as const }),
     hosts,
     first,

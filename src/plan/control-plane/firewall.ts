@@ -17,7 +17,7 @@ export interface OpenPort {
 /** The parts of a plan that determine which ports are open on which hosts. */
 export type FirewallPlan = Pick<
   ControlPlanePlan,
-  "placements" | "hosts" | "balancer" | "etcd" | "apiServers" | "metrics" | "overlay" | "wireguard"
+  "placements" | "hosts" | "balancer" | "etcd" | "apiServers" | "metrics" | "overlay" | "wireguard" | "apiSourceRanges"
 >;
 
 /** Up to this number, hosts with a listener are listed by name: as many as can have etcd members. */
@@ -106,9 +106,9 @@ export function openPorts(plan: FirewallPlan, stack: Graph = watched(plan), sshP
       on: serving,
       address,
       from: nodes,
-      others: ["users", "load balancer"],
+      others: plan.apiSourceRanges ?? ["users", "load balancer"],
     }),
-    ...(balancer?.kind === "haproxy" ? balancerPorts(balancer, row) : []),
+    ...(balancer?.kind === "haproxy" ? balancerPorts(balancer, row, plan.apiSourceRanges) : []),
     ...etcdListeners(plan, "main", serving).flatMap(row),
     ...etcdListeners(plan, "events", serving).flatMap(row),
     // metrics-server also queries it, whether or not the stack installs it.
@@ -147,6 +147,7 @@ function isEtcdJob({ app }: Peer): boolean {
 function balancerPorts(
   balancer: NonNullable<ControlPlanePlan["balancer"]>,
   row: (listener: Listener) => OpenPort[],
+  clients: readonly string[] = ["users"],
 ): OpenPort[] {
   const hosts = balancer.hosts.map(({ name }) => name);
   const on = hosts.join(", ");
@@ -155,7 +156,7 @@ function balancerPorts(
       port: String(balancer.port),
       protocol: "TCP",
       on: `${on}, ${balancer.address}`,
-      from: "all hosts, users",
+      from: ["all hosts", ...clients].join(", "),
       what: "HAProxy in front of the API",
     },
     ...(balancer.metrics ? row({ what: "HAProxy metrics", ports: [balancerMetricsPort], on: hosts }) : []),

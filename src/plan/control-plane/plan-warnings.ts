@@ -1,4 +1,5 @@
 import {
+  addressesOf,
   type ControlPlanePlan,
   givenEndpoint,
   type KubeadmSettings,
@@ -47,7 +48,23 @@ export function warningsOf(settings: KubeadmSettings, { hosts, placements }: Pla
   if (!hosts.some((host) => host.schedulable)) {
     warnings.push("no host accepts ordinary pods: set schedulable: true on one or add a worker");
   }
-  return [...warnings, ...neutronWarnings(settings), ...eventsWarnings(settings, placements)];
+  return [
+    ...warnings,
+    ...apiLimitWarnings(settings),
+    ...neutronWarnings(settings),
+    ...eventsWarnings(settings, placements),
+  ];
+}
+
+/** A load balancer that is none of the hosts hides its clients from them, and the hosts' own connections pass through it. */
+function apiLimitWarnings({ network, endpoint, balancer, hosts }: KubeadmSettings): string[] {
+  if (network.apiSourceRanges === undefined || endpoint === undefined || (balancer?.kind ?? "given") !== "given")
+    return [];
+  const [name = ""] = endpoint.split(":");
+  if (Object.values(hosts).some((host) => [...addressesOf(host), host.sshAddress].includes(name))) return [];
+  return [
+    `if a load balancer serves ${endpoint}, network.apiSourceRanges must have the addresses from which it connects, or the nodes lose the API; its clients can then only be limited there`,
+  ];
 }
 
 function singleMemberWarnings({ local }: KubeadmSettings, placements: readonly Placement[]): string[] {

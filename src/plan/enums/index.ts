@@ -7,3 +7,4 @@ export * from "./state-account.ts";
 export * from "./preview-stacks.ts";
 export * from "./shared-pages.ts";
 export * from "./severities.ts";
+export { apiRangesKey } from "./api-ranges-key.ts";

@@ -1,3 +1,4 @@
+import { apiRangesKey } from "../../plan/enums/index.ts";
 import { withoutKubeconfig } from "../../plan/util/index.ts";
 import { maskSecrets } from "../secret-values.ts";
 import { NoResponseError } from "./api-error.ts";
@@ -123,7 +124,7 @@ export function explain({ kind, message, address }: Fault, cluster: string, isOn
     }
     case "unreachable": {
       const fix = isOnServers
-        ? "check its servers and the network connection; if they have moved, set their new addresses in quorum:controlPlane.hosts, which a tenant gets from the cluster's owner"
+        ? `check its servers and the network connection; if they have moved, set their new addresses in quorum:controlPlane.hosts, which a tenant gets from the cluster's owner; if the owner's ${apiRangesKey} lacks this machine's address, add it there, and run that stack's npx quorum up, which needs only SSH`
         : "start it (npx quorum local status, for the local one) or fix the network connection";
       return new NoResponseError(
         `${cluster} is unreachable${address === undefined ? "" : ` at ${address}`} (${message}); ${fix}`,

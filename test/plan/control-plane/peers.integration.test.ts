@@ -5,7 +5,13 @@ import { planControlPlane } from "../../../src/plan/control-plane/index.ts";
 import { leavingHosts, resizeBefore } from "../../../src/plan/control-plane/operations/index.ts";
 import { resetScript } from "../../../src/plan/control-plane/operations/leave-scripts.ts";
 import { statusOfPlan } from "../../../src/plan/control-plane/plan-change.ts";
-import { removeFirewall } from "../../../src/plan/control-plane/steps/index.ts";
+import {
+  admitScript,
+  apiClientsScript,
+  endAdmissionScript,
+  removeFirewall,
+  shutOutClients,
+} from "../../../src/plan/control-plane/steps/index.ts";
 import { prelude } from "../../../src/plan/util/index.ts";
 import { hasNamespaces } from "../../support/linux-namespaces.ts";
 import { temporaryDirectory } from "../../support/temporary-files.ts";
@@ -96,6 +102,75 @@ describe.skipIf(!hasNamespaces)("hosts behind a router", () => {
     hosts.run(1, removeFirewall);
     expect(fromOutside()).toEqual([all, all]);
     expect(hosts.run(1, "ls /etc/systemd/system /run/*.pid")).not.toContain("quorum-firewall");
+  });
+
+  const [office, home] = ["203.0.113.7", "203.0.113.200"];
+  const limitedTo = (apiSourceRanges: string[] | undefined) =>
+    stack(
+      "flannel",
+      { b: 2 },
+      {
+        goal: "control-plane-redundancy",
+        balancer: { kind: "haproxy", address: "192.0.2.100" },
+        network: { plugin: "flannel", apiSourceRanges },
+      },
+    );
+  const listen = (ports: string) =>
+    `${process.execPath} -e 'for (const port of [${ports}]) net.createServer((socket) => socket.on("error", () => {})).listen(port)' >/dev/null 2>&1 </dev/null &\n${waitFor("ss -ltn | grep :22")}`;
+  const apiPorts = "6443 6453 8443 22";
+  /** Prints the ports of host 1 that accept a connection. */
+  const accepting = (from?: string, to = "192.0.2.1") => `${process.execPath} -e '
+const accepts = (port) => events.once(net.connect({ port, host: "${to}", localAddress: ${JSON.stringify(from)} }), "connect").then(() => port, () => []);
+Promise.all("${apiPorts}".split(" ").map(accepts)).then((ports) => { console.log(ports.flat().join(" ")); process.exit(); });'`;
+  async function withClients(): Promise<RoutedHosts> {
+    const hosts = await RoutedHosts.start(1, 2);
+    hosts.run("router", `ip address add ${office} dev lo; ip address add ${home} dev lo`);
+    hosts.run(1, listen(apiPorts.replaceAll(" ", ",")));
+    return hosts;
+  }
+
+  test("open the API only to the listed addresses, hosts and pods, also after a reboot, until the key is removed", async () => {
+    const hosts = await withClients();
+    const fromOutside = () => [office, home].map((from) => hosts.run("router", accepting(from)));
+    const limited = limitedTo(["203.0.113.0/25", office]);
+    hosts.up(limited);
+    expect(fromOutside()).toEqual([apiPorts, "22"]);
+    expect(hosts.run("router", accepting(undefined, "2001:db8:1::2"))).toBe("22");
+    for (const host of [1, 2]) {
+      hosts.startPod(host);
+      expect([hosts.run(host, accepting()), hosts.run(host, `${inPod} ${accepting()}`)]).toEqual([apiPorts, apiPorts]);
+    }
+    hosts.powerOff(1);
+    hosts.powerOn(1);
+    hosts.run(1, listen(apiPorts.replaceAll(" ", ",")));
+    expect(fromOutside()).toEqual([apiPorts, "22"]);
+
+    const unlimited = limitedTo(undefined);
+    hosts.up(unlimited);
+    expect(fromOutside()).toEqual([apiPorts, apiPorts]);
+    expect(hosts.run(1, admitScript(limited, limited.plan.first))).toBe("");
+  });
+
+  test("admit a new list for one run, and tell which list would shut out the API's clients", async () => {
+    const hosts = await withClients();
+    const fromHome = () => hosts.run("router", accepting(home));
+    const before = limitedTo([office]);
+    hosts.up(before);
+    for (const next of [limitedTo([home, "203.0.113.128/25"]), limitedTo(undefined)]) {
+      expect(hosts.run(1, admitScript(next, next.plan.first))).toBe("admitted");
+      expect(fromHome()).toBe(apiPorts);
+      hosts.run(1, endAdmissionScript);
+      expect(fromHome()).toBe("22");
+    }
+
+    const connect = (from: string) =>
+      `${process.execPath} -e 'net.connect({ port: 6443, host: "192.0.2.1", localAddress: "${from}" })' >/dev/null 2>&1 </dev/null &`;
+    hosts.run("router", connect(office));
+    hosts.run(2, connect("192.0.2.2"));
+    hosts.run(1, waitFor(`ss -tn | grep ${office} && ss -tn | grep 192.0.2.2`));
+    const output = hosts.run(1, apiClientsScript(before));
+    expect(output).toContain("peer 192.0.2.2\n");
+    expect([shutOutClients(before, output), shutOutClients(limitedTo([home]), output)]).toEqual([[], [office]]);
   });
 
   test("keep SSH open at any port, and accept the pods of another plugin", async () => {

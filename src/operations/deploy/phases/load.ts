@@ -14,6 +14,7 @@ import { findFormerName, moveClusterRecord } from "../../stack/renamed-stack.ts"
 import { refuseTakenNamespaces } from "../../stack/taken-namespaces.ts";
 import { protectTenants, requireOffer } from "../../tenants/guard-tenants.ts";
 import { refuseSharedBackups } from "../../tenants/shared-backups.ts";
+import { refuseLockout, regainApiAccess } from "../api-access.ts";
 import { checkHandover, checkHosts, printHostDifferences, verifySignatures } from "../check-stack.ts";
 import { type Deployment, type DeployRun, isNewApp, type LoadedRun, type Step } from "../deployment.ts";
 import { ensureOwner, fillLocalRegistry, selectEngine } from "../open-stack.ts";
@@ -59,6 +60,7 @@ export async function load(
     // Images that already run need no signature, and their registry may have been on the host that is lost.
     ...(isNewApp(app) || app.from === "release" ? [verifySignatures] : []),
     skipUnchangedHosts,
+    refuseLockout,
     checkHosts,
     printHostDifferences,
   ]);
@@ -84,6 +86,7 @@ async function open(given: DeployRun, deployment: Deployment): Promise<DeployRun
     // A stack without an owner has no release.
     ...(app.from === "release" ? [] : [ensureOwner]),
     selectEngine,
+    regainApiAccess,
     findFormerName,
     moveClusterRecord,
     omitKnownAdvice,

@@ -69,6 +69,8 @@ export interface ControlPlanePlan {
   readonly wireguard?: true;
   /** Whether hosts close the cluster's ports to other machines; undefined if neither the stack nor its edition decides it. */
   readonly firewall?: boolean;
+  /** CIDR ranges of the other machines that may connect to the API. @default all */
+  readonly apiSourceRanges?: readonly string[];
   /** Whether new hosts get their container runtime and binaries from quorum. @default false */
   readonly install?: true;
   /** Control-plane hosts, starting with the one that bootstraps the cluster, then workers; each sorted by name. */

@@ -1,5 +1,5 @@
 import { balancerMetricsPort } from "../balancer/index.ts";
-import { ingressHealthPort, nodePorts } from "../../catalog/index.ts";
+import { ingressHealthPort, kubeProxyHealthPort, metallbPorts, nodePorts } from "../../catalog/index.ts";
 import {
   hostDirectory,
   networkDirectory,
@@ -8,12 +8,10 @@ import {
   vxlanPort,
   wireguard,
 } from "../layout/index.ts";
+import { apiRules, pendingSet } from "./api-limit.ts";
 import { watchUnitLines } from "./host-services.ts";
 import { indent, lines, prelude, putFile, shellText } from "../../util/index.ts";
 import { clusterRegistryAddress } from "../../images/index.ts";
-
-const kubeProxyHealthPort = 10_256;
-const metallbPorts = { members: 7946, metrics: 9120 };
 
 /** Lines that remove the firewall from a host that has it. */
 export const removeFirewall = shellText("hosts/firewall-remove.sh", { folder: networkDirectory });
@@ -21,7 +19,7 @@ export const removeFirewall = shellText("hosts/firewall-remove.sh", { folder: ne
 /** Loads a table of nftables that drops other machines' packets to the cluster's own ports, now and at each boot. */
 export function firewallScript(context: StepContext, { name, address }: PlannedHost): string {
   const script = `${networkDirectory}/firewall.sh`;
-  const chains = indent(lines(...inputChain(context), ...podChain(context)));
+  const chains = indent(lines(...pendingSet(context), ...inputChain(context), ...podChain(context)));
   const values = { address, chains, folder: networkDirectory, hostFolder: hostDirectory };
   return lines(
     prelude,
@@ -65,6 +63,7 @@ function inputChain(context: StepContext): string[] {
     "ip saddr @hosts accept",
     // Other plugins may use no NAT between hosts, and Calico and Cilium may have their own ranges.
     ...(plugin === "none" ? [`ip saddr ${podSubnet} accept`, ...["cali*", "lxc*"].map(acceptFrom)] : []),
+    ...apiRules(context),
     ...Object.entries(closedPorts(context)).flatMap(([protocol, ports]) =>
       ports.length === 0 ? [] : [`${protocol} dport { ${ports.join(", ")} } drop`],
     ),

@@ -1,3 +1,4 @@
+export { admitScript, apiClientsScript, endAdmissionScript, shutOutClients } from "./api-limit.ts";
 export { type BundleFile, bundleFiles, bundleMarker, bundleMemory } from "./bundle.ts";
 export { otherStackLines } from "./host-owner.ts";
 export { hostScripts, kubeconfigStep, stepsOf } from "./host-scripts.ts";
