@@ -37,7 +37,7 @@ export function readRegistration(request: RegisterResourceRequest, urn: string):
 export function createResponse(urn: string): RegisterResourceResponse {
   const response = new resourceProto.RegisterResourceResponse();
   response.setUrn(urn);
-  // The SDK puts each response into a debug message that nobody receives, and the default would write out all of its outputs.
+  // The SDK puts each response into a debug message that no one receives, and the default would write out all of its outputs.
   response.toString = () => urn;
   return response;
 }

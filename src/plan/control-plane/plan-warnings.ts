@@ -80,7 +80,7 @@ function singleMemberWarnings({ local }: KubeadmSettings, placements: readonly P
   ];
 }
 
-/** The warnings of a plan that a deployment prints. Whoever has one server has chosen its risks, so only `plan` names those. */
+/** The warnings of a plan that a deployment prints. A user with one server has chosen its risks, so only `plan` names those. */
 export function deploymentWarnings(
   settings: KubeadmSettings,
   { hosts, placements, warnings }: ControlPlanePlan,
