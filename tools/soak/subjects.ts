@@ -193,7 +193,7 @@ const table: Readonly<Record<string, string>> = {
 
   "servers/cloudnative-pg":
     "src/local/toolchain/cloudnative-pg/ src/cli/app/postgres-status src/operations/control-plane/lost-instances",
-  "servers/entrance": `${ingress} ${acme} components/platform/dns-certificates src/operations/deploy/carry-certificates src/plan/connections/auth- src/plan/control-plane/firewall src/local/toolchain/cert-manager/`,
+  "servers/entry-points": `${ingress} ${acme} components/platform/dns-certificates src/operations/deploy/carry-certificates src/plan/connections/auth- components/workload/host-ports src/operations/deploy/api-access src/plan/control-plane/steps/{api-limit,firewall-step} src/local/toolchain/cert-manager/`,
   "servers/first-server": `${clusterRegistry} ${scan} src/engine/images/`,
   "servers/new-server": newServers,
   "servers/one-server-pulumi": `${plainPulumi} ${clusterRegistry} components/platform/traefik-pod`,

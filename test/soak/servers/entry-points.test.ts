@@ -1,9 +1,10 @@
 import { beforeAll, describe } from "vitest";
 import { ensureImages } from "../../../src/local/local-images.ts";
 import { smallServer } from "../../e2e/support/rented/small-shop.ts";
-import { customerSteps } from "../support/entrance/customers.ts";
-import { dnsSteps } from "../support/entrance/dns.ts";
-import { signInStep } from "../support/entrance/sign-in.ts";
+import { customerSteps } from "../support/entry-points/customers.ts";
+import { dnsSteps } from "../support/entry-points/dns.ts";
+import { portSteps } from "../support/entry-points/ports.ts";
+import { signInStep } from "../support/entry-points/sign-in.ts";
 import { journey } from "../support/journey/journey.ts";
 import { OnServers } from "../support/journey/on-servers.ts";
 
@@ -17,8 +18,9 @@ const story = { fixture, server };
 
 beforeAll(() => ensureImages(["oauth2-proxy"], console.log));
 
-journey("entrance", fixture, (step) => {
+journey("entry-points", fixture, (step) => {
   describe("customers' domains", () => customerSteps(step, story));
   signInStep(step, story);
   describe("certificates by DNS", () => dnsSteps(step, story));
+  describe("ports", () => portSteps(step, story));
 });

@@ -17,11 +17,14 @@ export function signInStep(step: Step, { fixture: { shop } }: Story): void {
       "security/generatedSecrets/login": {},
       "services/admin": { ...admin, image: "web", user: "1000", resources },
       "services/login": { ...login, resources },
-      "services/login/env/OAUTH2_PROXY_HTPASSWD_FILE": "/etc/users/htpasswd",
+    });
+    shop.edit({
+      "services/login/env/OAUTH2_PROXY_HTPASSWD_FILE": "/etc/login-secrets/htpasswd",
       "services/login/env/OAUTH2_PROXY_HTPASSWD_USER_GROUPS": "example",
-      "services/login/config": { "/etc/users/htpasswd": `anna:{SHA}${hash("sha1", "open-sesame", "base64")}\n` },
+      "services/login/secrets/files": { htpasswd: { secure: "unset" } },
     });
     await shop.commit();
+    await shop.shown(`echo 'anna:{SHA}${hash("sha1", "open-sesame", "base64")}' | npx quorum secret set htpasswd`);
     await shop.shown("echo secret-of-no-app | npx quorum secret set OAUTH2_PROXY_CLIENT_SECRET\nnpx quorum up");
     await shop.commit();
     const redirectOf = (request: string): Promise<string> => shop.curl(`-o /dev/null -w '%{redirect_url}' ${request}`);
@@ -32,7 +35,7 @@ export function signInStep(step: Step, { fixture: { shop } }: Story): void {
       "github.com",
       `${site}/oauth2/callback`,
     ]);
-    expect(atGitHub.searchParams.get("state")).toContain("/user");
+    expect(decodeURIComponent(atGitHub.searchParams.get("state") ?? "")).toContain(`${site}/user`);
     await redirectOf(`-c ../cookies -d 'username=anna&password=open-sesame' ${site}/oauth2/sign_in`);
     expect(await shop.curl(`-b ../cookies -H 'X-Auth-Request-User: root' ${site}/user`)).toBe("hello, anna");
 

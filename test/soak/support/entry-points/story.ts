@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import type { RentedServer } from "../../../e2e/support/rented/servers.ts";
 import type { OnServers } from "../journey/on-servers.ts";
 
-/** What the steps of `servers/entrance` share. */
+/** What the steps of `servers/entry-points` share. */
 export interface Story {
   readonly fixture: OnServers;
   readonly server: RentedServer;

@@ -2,10 +2,9 @@ import { expect } from "vitest";
 import { parse } from "yaml";
 import { shellQuote, valueAt } from "../../../../src/plan/util/index.ts";
 import { internet } from "../../../e2e/support/rented/internet.ts";
-import type { RentedServer } from "../../../e2e/support/rented/servers.ts";
 import type { Step } from "../journey/journey.ts";
-import type { OnServers } from "../journey/on-servers.ts";
 import { databasePassword } from "../journey/shop.ts";
+import type { Story } from "./story.ts";
 
 const up = "npx quorum up --yes";
 const apiKey = "controlPlane/network/apiSourceRanges";
@@ -22,10 +21,7 @@ const echo = [
 ].join("; ");
 
 /** TCP and UDP ports of the server, and the limit of its API to some addresses. */
-export function portSteps(
-  step: Step,
-  { fixture: { shop }, server }: { readonly fixture: OnServers; readonly server: RentedServer },
-): void {
+export function portSteps(step: Step, { fixture: { shop }, server }: Story): void {
   /** Gives the router's new connections to the server this source. */
   const moveTo = (address: string): Promise<string> =>
     shop.typed(
