@@ -28,6 +28,13 @@ function issuedSecrets(object: KubeObject | undefined): IssuedSecret[] {
   ];
 }
 
+/** Without the annotations that name the issuer, cert-manager would replace a certificate that is still right. */
+function copyOf(source: KubeObject, { apiVersion, kind, namespace = "", name }: ObjectIdentity): KubeObject {
+  const ofIssuer = Object.entries(annotationsOf(source)).filter(([key]) => key.startsWith("cert-manager.io/issuer-"));
+  const metadata = { namespace, name, annotations: Object.fromEntries(ofIssuer) };
+  return { apiVersion, kind, metadata, type: source["type"], data: source["data"] };
+}
+
 /**
  * Copies a hostname's certificate to the Secret that takes its place, as after a new edition or a service's rename. Visitors would
  * otherwise get a self-signed one until cert-manager has issued the next.
@@ -54,10 +61,9 @@ export async function carryCertificates({ plan: { cluster }, stack }: PreparedRu
         .map(({ secret: from }) => ({ from, to }));
     });
     const secrets = new LiveObjects(await kubectl.get(moves.flatMap(({ from, to }) => [from, to])));
-    const copies = moves.flatMap(({ from, to: { apiVersion, kind, namespace = "", name } }): KubeObject[] => {
-      const { type, data } = mapOf(secrets.find(from));
-      const exists = secrets.find({ apiVersion, kind, namespace, name }) !== undefined;
-      return data === undefined || exists ? [] : [{ apiVersion, kind, metadata: { namespace, name }, type, data }];
+    const copies = moves.flatMap(({ from, to }) => {
+      const source = secrets.find(from);
+      return source === undefined || secrets.find(to) !== undefined ? [] : [copyOf(source, to)];
     });
     await Promise.all(copies.map((copy) => kubectl.create(copy, { manager: "quorum-certificates" })));
   } catch (error) {

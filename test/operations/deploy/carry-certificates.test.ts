@@ -29,7 +29,7 @@ test("a hostname takes its certificate to a new Secret, after a new edition and 
   const secret = (name: string) => ({
     apiVersion: "v1",
     kind: "Secret",
-    metadata: { name, namespace: "apps" },
+    metadata: { name, namespace: "apps", annotations: { "cert-manager.io/issuer-name": "letsencrypt" } },
     type: "kubernetes.io/tls",
     data,
   });
