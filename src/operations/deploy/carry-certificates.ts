@@ -1,4 +1,4 @@
-import { isForbidden, LiveObjects } from "../../engine/kubernetes/kubectl.ts";
+import { hasReason, isForbidden, LiveObjects } from "../../engine/kubernetes/kubectl.ts";
 import { annotationsOf } from "../../engine/kubernetes/live-fields.ts";
 import { deletedOf } from "../../engine/inventory/removals.ts";
 import type { KubeObject, ObjectIdentity } from "../../engine/runtime/objects.ts";
@@ -39,7 +39,7 @@ function copyOf(source: KubeObject, { apiVersion, kind, namespace = "", name }: 
  * Copies a hostname's certificate to the Secret that takes its place, as after a new edition or a service's rename. Visitors would
  * otherwise get a self-signed one until cert-manager has issued the next.
  */
-export async function carryCertificates({ plan: { cluster }, stack }: PreparedRun): Promise<void> {
+export async function carryCertificates({ plan: { cluster }, stack, log }: PreparedRun): Promise<void> {
   // Admission keeps a preview from writing certificates.
   if (cluster === undefined || stack.config().prepared === true) return;
   const { kubectl, plan } = cluster;
@@ -65,9 +65,16 @@ export async function carryCertificates({ plan: { cluster }, stack }: PreparedRu
       const source = secrets.find(from);
       return source === undefined || secrets.find(to) !== undefined ? [] : [copyOf(source, to)];
     });
-    await Promise.all(copies.map((copy) => kubectl.create(copy, { manager: "quorum-certificates" })));
+    const create = (copy: KubeObject) =>
+      kubectl.create(copy, { manager: "quorum-certificates" }).catch((error: unknown) => {
+        // Several Ingresses can name one Secret.
+        if (!hasReason(error, "AlreadyExists")) throw error;
+      });
+    await Promise.all(copies.map(create));
   } catch (error) {
-    // The hostname then only waits for its new certificate.
     if (!isForbidden(error)) throw error;
+    log(
+      `warning: a hostname has no certificate until its new one is issued, as the old one cannot be copied: ${(error as Error).message}`,
+    );
   }
 }
