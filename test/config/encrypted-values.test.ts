@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { fakeProgram } from "../support/fake-program.ts";
 import { InputError, type Problem } from "../../src/plan/util/problems.ts";
 import type { ValuePath } from "../../src/config/encrypted.ts";
 import { parseConfig } from "../../src/config/parse.ts";
@@ -237,7 +238,11 @@ it("no encrypted value appears in plain text in a resource or an output, at any 
   const existing = { ...samples(), controlPlane: { mode: "existing", context: "kind", dnsPods } };
   // A password for the dashboards excludes TLS inside the monitoring.
   const withoutTls = { ...samples(), monitoring: { ...samples()["monitoring"], tls: undefined } };
-  for (const base of [samples(), existing, withoutTls]) {
+  // The token is outside of cert-manager's chart, so any chart can take its place.
+  fakeProgram("helm", readFileSync(join(packageRoot, "test/docs/examples/helm.sh"), "utf8"));
+  const dns = { provider: "cloudDNS", token: "x", zones: ["example.com"], settings: { project: "shop" } };
+  const withDns = { ...samples(), ingress: { ...samples()["ingress"], acme: { dns, chart: "test/fixtures" } } };
+  for (const base of [samples(), existing, withoutTls, withDns]) {
     // Some are mutually exclusive, and are tried in the next round.
     for (let tried = Infinity; left.length < tried;) {
       tried = left.length;

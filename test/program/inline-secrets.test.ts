@@ -88,9 +88,9 @@ it("a secret file keeps its path and its mode beside the plain files", async () 
 });
 
 it("another value restarts the pods and changes nothing else, even if a plain variable has it too", async () => {
-  const stack = { services: { web: { image, env: { DB_USER: "canary", DB_NAME: "orders" } } } };
+  const stack = { services: { web: { image, env: { DB_USER: "canary", DB_NAME: "second-canary" } } } };
   const first = (await deployed(stack)).podOf("web");
-  const second = (await deployed(stack, () => "orders")).podOf("web");
+  const second = (await deployed(stack, () => "second-canary")).podOf("web");
   expect(second.spec).toEqual(first.spec);
   expect(second.metadata).not.toEqual(first.metadata);
 });
