@@ -38,6 +38,8 @@ export function upgradeSteps(step: Step, { fixture: { shop, site }, server }: St
     const restarts = async () => (await shop.status()).workloads.find(({ name }) => name === "worker");
     await onServer(server, "pkill -f '^node worker.cjs'");
     await expect.poll(restarts, patiently).toMatchObject({ restarts: 1, ready: 1 });
+    // `status` fails for a pod that has just crashed.
+    await shop.shown("npx quorum restart worker");
   });
 
   step("after part 2 of the guide, its commands print no warning", async () => {
