@@ -18,7 +18,8 @@ import {
   subnet,
   hostname,
   list,
-  strings,
+  named,
+  anyText,
   wildcard,
 } from "./shapes.ts";
 import { dnsProviderNames } from "../../plan/enums/index.ts";
@@ -68,7 +69,8 @@ const acmeDns = mapping({
   zones: list(hostname("example.com"), "DNS zones")
     .min(1, { error: "one zone or more; add one, for example [example.com]" })
     .describe("Zones that the token can change. Other hostnames keep their HTTP-01 challenges."),
-  settings: strings("the provider's settings")
+  // They cannot be secret, as each Challenge shows them.
+  settings: named(anyText, text("a string", "eu-central-1", localName), "the provider's settings")
     .default({})
     .describe("Other fields of cert-manager's solver for the provider, such as `nameserver`."),
   wildcards: list(wildcard("*.preview.example.com"), "wildcards")
