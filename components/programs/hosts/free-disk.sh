@@ -8,8 +8,11 @@ is_protected() {
     *) return 1 ;;
   esac
 }
+## The kubelet mounts each volume again below its pod. du would list a file at whichever path comes first, and that one ends with the pod.
 largest_files() {
-  find "$mount" -xdev -path /var/lib/containerd -prune -o -type f -size +50M ! -path @ballast@ -exec du -m {} + 2>/dev/null | sort -rn |
+  pods=/var/lib/kubelet/pods
+  find "$mount" -xdev \( -path /var/lib/containerd -o -path "$pods/*/volumes/kubernetes.io~local-volume" -o -path "$pods/*/volume-subpaths" \) -prune \
+    -o -type f -size +50M ! -path @ballast@ -exec du -m {} + 2>/dev/null | sort -rn |
     while read -r used path; do is_protected "$path" || printf 'file %s %s\n' "$used" "$path"; done | sed -n 1,5p
 }
 end_with() {
