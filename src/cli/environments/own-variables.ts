@@ -53,7 +53,7 @@ export function ownVariables(
 
 function valuesOf(file: string): Readonly<Record<string, string>> {
   const text = envText(basename(file), filesIn(dirname(file)));
-  if (text === undefined) throw new Error(`--env-file is ${file}, but that file does not exist, or is not a text file`);
+  if (text === undefined) throw new Error(`--env-file is ${file}, but that file does not exist, or is binary`);
   const { values, invalidLines } = readEnvFile(text);
   for (const line of invalidLines) throw new Error(invalidLine(basename(file), line));
   return values;
