@@ -74,13 +74,17 @@ export function lossSteps(step: Step, { fixture, server, blog }: Story, replacem
     expect(await shop.kubectl("get pv")).not.toMatch(/Retain .*drill/);
   });
 
-  step("the tenants are removed, and production has nothing to change", async () => {
-    await shop.shown("npx quorum down --stack staging --yes");
-    await blog.shown("npx quorum down --yes");
-    for (const name of ["staging", "blog"])
-      await expect
-        .poll(() => shop.curl(`-k https://${name}.example.com`).catch(String), patiently)
-        .toContain("error: 404");
-    expect(await shop.json("up")).toMatchObject({ summary: { created: 0, changed: 0, deleted: 0 } });
-  });
+  step(
+    "the tenants are removed, and production has nothing to change but the migration of its restored data",
+    async () => {
+      await shop.shown("npx quorum down --stack staging --yes");
+      await blog.shown("npx quorum down --yes");
+      for (const name of ["staging", "blog"])
+        await expect
+          .poll(() => shop.curl(`-k https://${name}.example.com`).catch(String), patiently)
+          .toContain("error: 404");
+      for (const created of [1, 0])
+        expect(await shop.json("up")).toMatchObject({ summary: { created, changed: 0, deleted: 0 } });
+    },
+  );
 }
