@@ -7,7 +7,10 @@ import { platformAt } from "./docker-desktop.ts";
 import type { ClusterRecord } from "./record.ts";
 
 /** Service settings that depend on cluster features. */
-interface ClusterService extends Slice<ServiceKeys, "expose?.port?" | "expose?.annotations?" | "autoscale?.{}"> {
+interface ClusterService extends Slice<ServiceKeys, "autoscale?.{}"> {
+  readonly expose?:
+    | { readonly port?: number | undefined; readonly annotations?: Readonly<Record<string, string>> | undefined }
+    | undefined;
   readonly ingress?: { readonly api?: string | undefined } | undefined;
 }
 

@@ -107,7 +107,7 @@ export interface ReachedService extends PortedService {
 
 /** `ports` of a service with those that only `expose.ports` lists. */
 export function withExposedPorts(
-  service: PortedService & {
+  service: Omit<ReachedService, "expose"> & {
     readonly ports: Readonly<Record<string, PortSettings>>;
     readonly expose?: Partial<NonNullable<ReachedService["expose"]>> | undefined;
   },
