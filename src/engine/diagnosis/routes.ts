@@ -1,4 +1,5 @@
 import { X509Certificate } from "node:crypto";
+import { issuerAnnotation } from "../../plan/enums/index.ts";
 import { attempt, listOf, mapOf, valueAt } from "../../plan/util/index.ts";
 import { certificateFault } from "../../system/certificate-fault.ts";
 import { isForbidden, type Kubectl, LiveObjects } from "../kubernetes/kubectl.ts";
@@ -88,7 +89,7 @@ async function checkSecrets(
   ingress: KubeObject,
   secrets: LiveObjects,
 ): Promise<Pick<RouteState, "faults" | "awaitsDns">> {
-  const issuer = annotationsOf(ingress)["cert-manager.io/cluster-issuer"];
+  const issuer = annotationsOf(ingress)[issuerAnnotation];
   const checks = tlsOf(ingress).map(async ({ secret, hosts }) => {
     const pem = Buffer.from(String(valueAt(secrets.find(secret), ["data", "tls.crt"])), "base64");
     const certificate = attempt(() => new X509Certificate(pem));

@@ -1,10 +1,14 @@
-import { hasReason, isForbidden, LiveObjects } from "../../engine/kubernetes/kubectl.ts";
+import type { Config } from "../../config/parse.ts";
+import { wrongRecords } from "../../engine/diagnosis/dns-records.ts";
+import { hasReason, isForbidden, type Kubectl, LiveObjects } from "../../engine/kubernetes/kubectl.ts";
 import { annotationsOf } from "../../engine/kubernetes/live-fields.ts";
 import { deletedOf } from "../../engine/inventory/removals.ts";
 import type { KubeObject, ObjectIdentity } from "../../engine/runtime/objects.ts";
-import { issuerAnnotation } from "../../plan/ingress/index.ts";
+import { issuerAnnotation } from "../../plan/enums/index.ts";
+import { acmeHostnames, dnsZonesOf, isInZones } from "../../plan/ingress/index.ts";
 import { listOf, mapOf, valueAt } from "../../plan/util/index.ts";
 import type { PreparedRun } from "./deployment.ts";
+import { readDnsTarget } from "./dns-target.ts";
 
 /** A Secret that cert-manager fills for an Ingress or a Gateway. */
 interface IssuedSecret {
@@ -35,6 +39,26 @@ function copyOf(source: KubeObject, { apiVersion, kind, namespace = "", name }: 
   return { apiVersion, kind, metadata, type: source["type"], data: source["data"] };
 }
 
+/** A Secret, and the one that takes its place for some or all of its hostnames. */
+interface Move {
+  readonly from: IssuedSecret;
+  readonly to: IssuedSecret;
+}
+
+/**
+ * Leaves out the hostnames that no longer lead to the hosts, if their certificate has other names too. cert-manager could never replace
+ * such a copy, and Traefik might present it for the other names after it has expired.
+ */
+async function withoutGoneHostnames(kubectl: Kubectl, config: Config, moves: readonly Move[]): Promise<Move[]> {
+  const splits = moves.filter(({ from, to }) => from.hostnames.some((name) => !to.hostnames.includes(name)));
+  const provenByHttp = acmeHostnames(config).filter(
+    (name) => !isInZones(name, dnsZonesOf(config.ingress)) && splits.some(({ to }) => to.hostnames.includes(name)),
+  );
+  const wrong = provenByHttp.length > 0 ? await wrongRecords(await readDnsTarget(kubectl, config), provenByHttp) : [];
+  const isGone = (name: unknown): boolean => wrong.some(({ hostname, isMixed }) => hostname === name && !isMixed);
+  return moves.filter((move) => !splits.includes(move) || !move.to.hostnames.every(isGone));
+}
+
 /**
  * Copies a hostname's certificate to the Secret that takes its place, as after a new edition or a service's rename. Visitors would
  * otherwise get a self-signed one until cert-manager has issued the next.
@@ -52,18 +76,18 @@ export async function carryCertificates({ plan: { cluster }, stack, log }: Prepa
   try {
     const removed = await kubectl.get(deletedOf(plan.removals).filter(hasCertificates));
     const earlier = [...inUse, ...removed.flatMap(issuedSecrets)];
-    const moves = added.flatMap(({ secret: to, hostnames }) => {
-      const covers = (each: IssuedSecret): boolean =>
-        each.secret.namespace === to.namespace && hostnames.some((name) => each.hostnames.includes(name));
-      return earlier
-        .filter(covers)
-        .slice(0, 1)
-        .map(({ secret: from }) => ({ from, to }));
+    const candidates = added.flatMap((to): Move[] => {
+      const from = earlier.find(
+        ({ secret, hostnames }) =>
+          secret.namespace === to.secret.namespace && to.hostnames.some((name) => hostnames.includes(name)),
+      );
+      return from === undefined ? [] : [{ from, to }];
     });
-    const secrets = new LiveObjects(await kubectl.get(moves.flatMap(({ from, to }) => [from, to])));
+    const moves = await withoutGoneHostnames(kubectl, stack.config(), candidates);
+    const secrets = new LiveObjects(await kubectl.get(moves.flatMap(({ from, to }) => [from.secret, to.secret])));
     const copies = moves.flatMap(({ from, to }) => {
-      const source = secrets.find(from);
-      return source === undefined || secrets.find(to) !== undefined ? [] : [copyOf(source, to)];
+      const source = secrets.find(from.secret);
+      return source === undefined || secrets.find(to.secret) !== undefined ? [] : [copyOf(source, to.secret)];
     });
     const create = (copy: KubeObject) =>
       kubectl.create(copy, { manager: "quorum-certificates" }).catch((error: unknown) => {

@@ -7,4 +7,5 @@ export * from "./state-account.ts";
 export * from "./preview-stacks.ts";
 export * from "./shared-pages.ts";
 export * from "./severities.ts";
+export { issuerAnnotation } from "./issuer-annotation.ts";
 export { apiRangesKey } from "./api-ranges-key.ts";

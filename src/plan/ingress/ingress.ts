@@ -1,4 +1,5 @@
 import type { IngressPorts } from "../catalog/index.ts";
+import { issuerAnnotation } from "../enums/index.ts";
 import { byKey } from "../util/index.ts";
 import type { offerSchema } from "../../config/schema/offer.ts";
 import type { StackKeys, ValueOf } from "../../config/schema/slice.ts";
@@ -200,9 +201,7 @@ export function canaryAnnotations(percent: number): Record<string, string> {
   return { [`${nginx}/canary`]: "true", [`${nginx}/canary-weight`]: String(percent) };
 }
 
-/** Annotation that makes cert-manager issue the certificate. @see https://cert-manager.io/docs/usage/ingress/ */
-export const issuerAnnotation: string = "cert-manager.io/cluster-issuer";
-
+/** The annotations that make cert-manager issue a certificate; none without an issuer. */
 export function issuerAnnotations<Text = string>(issuer: Text | undefined): Record<string, Text> {
   return issuer === undefined ? {} : { [issuerAnnotation]: issuer };
 }

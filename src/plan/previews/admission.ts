@@ -5,7 +5,7 @@ import { generatedLabel, previewLabel } from "../platform/index.ts";
 import { imagesOf } from "../security/index.ts";
 import { exampleStack, type Pool } from "./pool.ts";
 import { preemptibleClass } from "../catalog/index.ts";
-import { previewStackPattern } from "../enums/index.ts";
+import { issuerAnnotation, previewStackPattern } from "../enums/index.ts";
 
 interface Policy {
   readonly resources: readonly string[];
@@ -36,7 +36,7 @@ function ingressPolicy({ hostnames }: Pool): Policy {
     `${literal(patterns.map((pattern) => `^(www[.])?${pattern}$`))}.exists(p, ${host}.matches(p))`;
   const annotations = [
     ...supportedAnnotations.flatMap((name) => (reachesOthers.test(name) ? [] : nginx + name)),
-    "cert-manager.io/cluster-issuer",
+    issuerAnnotation,
     "kubectl.kubernetes.io/last-applied-configuration",
   ];
   const rules = "object.spec.?rules.orValue([])";
