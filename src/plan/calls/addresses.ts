@@ -4,6 +4,9 @@ import { type Connection, outboundOf, type OutboundSettings, type Peer, tcp } fr
 
 export const anyAddress = "0.0.0.0/0";
 
+/** Whether a hostname is that of a Service in the cluster, such as `login.auth.svc`. */
+export const isServiceHost = (host: string): boolean => /\.svc(\.|$)/.test(host);
+
 /**
  * Allows a peer to connect to host:port. The addresses behind a hostname are unknown in advance, so the port is open to
  * all of them, unless it belongs to a Service in another namespace.
@@ -12,7 +15,7 @@ export function toAddress(from: Peer, address: string, why: string): Connection 
   const at = address.lastIndexOf(":");
   const [host, port] = [address.slice(0, at), Number(address.slice(at + 1))];
   if (parseAddress(host) !== undefined) return tcp(from, { kind: "subnet", subnet: `${host}/32` }, port, why);
-  const inside = /\.svc(\.|$)/.test(host) ? remotePeerOf(host) : undefined;
+  const inside = isServiceHost(host) ? remotePeerOf(host) : undefined;
   if (inside === undefined) return tcp(from, { kind: "subnet", subnet: anyAddress }, port, why);
   // This is the Service's port, but policies match the pods' port.
   const { namespace } = inside;

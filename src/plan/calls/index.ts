@@ -1,5 +1,5 @@
 export * from "./manifest-source.ts";
-export { anyAddress, anyAddressAt, portOf, toAddress, toUrl } from "./addresses.ts";
+export { anyAddress, anyAddressAt, isServiceHost, portOf, toAddress, toUrl } from "./addresses.ts";
 export { callsApiServer } from "./api-server.ts";
 export * from "./app-namespaces.ts";
 export { callProblems, undeclared } from "./call-checks.ts";

@@ -1,6 +1,7 @@
 import {
   type Connection,
   type Endpoint,
+  isServiceHost,
   type NamespaceRole,
   namespaceRoleOf,
   objectsOf,
@@ -63,18 +64,16 @@ export function authConnections(stack: AuthInputs, controller: Endpoint): Connec
   });
 }
 
-const isInCluster = ({ hostname }: URL): boolean => /\.svc(\.|$)/.test(hostname);
-
 /** Whether the stack's Traefik asks a server outside the cluster. */
 export const asksOutside = (stack: AuthInputs): boolean =>
   stack.ingress.controller === "traefik" &&
-  authUrls(stack).some(({ url, callee }) => callee === undefined && !isInCluster(url));
+  authUrls(stack).some(({ url, callee }) => callee === undefined && !isServiceHost(url.hostname));
 
 /** The URLs of a tenant that the Traefik of its owner reaches only if the owner needs them too. */
 export function authUrlWarnings(stack: AuthInputs): string[] {
   if (stack.ingress.offered === undefined) return [];
   return authUrls(stack)
-    .filter(({ url, callee }) => callee === undefined && !isInCluster(url))
+    .filter(({ url, callee }) => callee === undefined && !isServiceHost(url.hostname))
     .map(
       ({ key, url }) =>
         `${key} has an auth-url at ${url.host}, but a tenant cannot open that connection of the owner's Traefik, so visitors may only get errors; run the sign-in as a service of this stack, and name that, as in http://login:4180/oauth2/auth`,

@@ -12,6 +12,9 @@ export interface HostPortSettings {
         Partial<Pick<KubeadmSettings, "kubeProxy">>);
 }
 
+/** Why a Service cannot have the hosts' addresses in one of kube-proxy's modes. */
+export const ipvsRule: string = "kube-proxy's mode ipvs would assign the addresses of all hosts to each of them";
+
 /** The addresses of the nodes, if the ingress controller listens on them. */
 export function hostPortAddresses({ ingress, controlPlane }: HostPortSettings): string[] | undefined {
   if (ingress.expose.hostPorts !== true || controlPlane.mode !== "kubeadm") return undefined;
@@ -86,7 +89,7 @@ export function hostPortProblems({
     );
   if (surges === true && controlPlane.kubeProxy?.["mode"] === "ipvs")
     return problem(
-      "kube-proxy's mode ipvs would assign the addresses of all hosts to each of them",
+      ipvsRule,
       "set quorum:controlPlane.kubeProxy.mode to iptables or nftables; in a running cluster, deploy that with edition 3 first, and restart the hosts",
     );
   const other = (["address", "loadBalancerClass", "annotations"] as const).find((key) => expose[key] !== undefined);

@@ -3,7 +3,7 @@ import { addressesOf, type HostSettings, isNode, publicAddressOf } from "../cont
 import { type ExposedPort, type HostPorts, versionedName, workloadNames } from "../services/index.ts";
 import { claimName, list, oneProblem, type Problem } from "../util/index.ts";
 import { clusterPortUser } from "./cluster-ports.ts";
-import type { HostPortSettings } from "./host-ports.ts";
+import { type HostPortSettings, ipvsRule } from "./host-ports.ts";
 
 /** A service that may open ports of the hosts. */
 export interface PortOpener extends SecuredPods {
@@ -133,7 +133,7 @@ function lackOfHosts({ controlPlane, ingress }: ServicePortSettings): { rule: st
   if (controlPlane.mode === "kubeadm")
     return controlPlane.kubeProxy?.["mode"] === "ipvs"
       ? {
-          rule: "kube-proxy's mode ipvs would assign the addresses of all hosts to each of them",
+          rule: ipvsRule,
           fix: "remove expose, or first change quorum:controlPlane.kubeProxy.mode to iptables or nftables, and restart the hosts",
         }
       : undefined;
