@@ -45,6 +45,11 @@ export const withFakeFaults: Readonly<Record<string, string>> = {
   "a stop while a deployment is on its way": "scale worker 0; up worker.v=2 <80",
   "a hotfix while a new secret is on its way": "up web.v=2; secret second <80",
   "a rollback while a deployment is on its way": "up web.v=2; rollback; up web.v=3 <80",
+  "a new secret that has begun before the first release": "secret second <63",
+  "a corrected secret after a rollback, while a deployment is on its way":
+    "up web.v=2; rollback; secret mistyped; secret second; up web.v=3 <28",
+  "a new secret after a rollback and a failed release, while a deployment is on its way":
+    "up web.v=2; rollback; up web.fault=crash; secret second; up web.fault= <28",
   "a hotfix while a rollback is on its way": "up web.v=2; up web.v=3; rollback <80",
   "a good release whose connection drops": "up web.v=2 ~rollout; secret second",
   "a bad release whose connection drops": "up web.fault=crash ~rollout",

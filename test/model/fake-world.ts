@@ -118,7 +118,9 @@ export class FakeWorld implements World {
       const [seen, now] = [this.cluster.store, present].map((store) =>
         store.get("Secret", "apps", "quorum-secrets-qa"),
       );
-      const isOfStore = request.name === "quorum-secrets-qa" && isDeepStrictEqual(seen, now);
+      // Before the first release, it would end without meeting that run, which would then have come after it.
+      const isDeployed = this.cluster.store.get("Deployment", "apps", "web") !== undefined;
+      const isOfStore = request.name === "quorum-secrets-qa" && isDeepStrictEqual(seen, now) && isDeployed;
       if ((left-- <= 0 && hasStarted) || (isWrite(request) && !isOfStore)) this.cluster.store = present;
       else if (isWrite(request)) callApi(present, request);
       hasStarted ||= request.verb === "list" && request.resource === "configmaps";

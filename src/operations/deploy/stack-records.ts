@@ -42,6 +42,19 @@ export async function readRecords({ stack }: Run): Promise<StackRecords> {
 }
 
 /**
+ * Whether `rollback` has made a release. A new secret, or work on hosts, only keeps the target of the rollback that serves.
+ *
+ * @param earlier the releases before it, the latest first
+ */
+function isRollback({ rollbackTo }: Release, earlier: readonly Release[]): boolean {
+  const isUndone = ({ serving }: Release): boolean => serving?.exceptions.length === 0;
+  const previous = earlier.find(
+    (release) => release.result === "deployed" || !(isUndone(release) || release.rollbackTo === rollbackTo),
+  );
+  return rollbackTo !== undefined && !(previous?.result === "deployed" && previous.rollbackTo === rollbackTo);
+}
+
+/**
  * A command is meant for the stack that its user has seen. Two of its meanings do not survive another run.
  *
  * @param before the releases when this run began
@@ -59,12 +72,7 @@ export function refuseOvertaken(
     );
   const refuse = (text: string): ExitError => new ExitError(`nothing was changed: ${text}`, refusedExitCode);
   if (isNewApp(app)) {
-    // A new secret, or work on hosts, keeps the target of the rollback before it.
-    const rollback = now.find((release, index) => {
-      const previous = now[index + 1];
-      const isKept = previous?.result === "deployed" && previous.rollbackTo === release.rollbackTo;
-      return release.rollbackTo !== undefined && !isKept && !wasKnown(release);
-    });
+    const rollback = now.find((release, index) => isRollback(release, now.slice(index + 1)) && !wasKnown(release));
     if (rollback !== undefined)
       throw refuse(
         `${rollback.user} has rolled stack ${stack} back to release ${rollback.rollbackTo ?? 0} since this run began, and this run would undo that; if your checkout has the fix, run the command again`,
