@@ -116,12 +116,22 @@ const sentence = (message = ""): string => message.trim().replace(/\.$/, "");
 
 async function claimCause(subject: Subject, pod: KubeObject, evidence: Evidence): Promise<Cause | undefined> {
   const claims = (podSpecOf(pod).volumes ?? []).flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []);
-  const warnings = await evidence.warnings(pod.metadata.namespace);
+  const { namespace } = pod.metadata;
+  const [warnings, existing = []] = await Promise.all([
+    evidence.warnings(namespace),
+    evidence.list("persistentvolumeclaims", { namespace }),
+  ]);
+  // The scheduler's warning outlasts the absence of a claim that this deployment has created.
+  const missing = claims.filter((name) => !existing.some(({ metadata }) => metadata.name === name));
   const event =
     warnings.find(({ involvedObject: { kind, name } }) => kind === "PersistentVolumeClaim" && claims.includes(name)) ??
-    (await evidence.warningsOf(pod)).find(({ message = "" }) => /persistentvolumeclaim ".*" not found/.test(message));
+    (await evidence.warningsOf(pod)).find(({ message = "" }) =>
+      missing.some((name) => message.includes(`persistentvolumeclaim "${name}" not found`)),
+    );
   if (event === undefined) return undefined;
-  const why = sentence(event.message?.replace(/^0\/\d+ nodes are available: |\. (no new claims|preemption:).*/gs, ""));
+  const why = sentence(
+    event.message?.replace(/^0\/\d+ nodes are available: |\. (no new claims|preemption:|not found).*/gs, ""),
+  );
   const text = `has no volume: ${why}; check ${settingOf(subject, "volumes")} and quorum:storage.className`;
   return { id: "claim", state: "no volume", text };
 }

@@ -25,6 +25,7 @@ interface Scene {
   readonly pod?: Fields | false;
   readonly restartPolicy?: string;
   readonly volumes?: readonly Fields[];
+  readonly claims?: readonly string[];
   readonly nodeConditions?: readonly object[];
   readonly isTerminating?: boolean;
   readonly workload?: Fields;
@@ -71,6 +72,7 @@ async function linesOf(scene: Scene): Promise<string> {
       lastTimestamp: ago(0),
       ...event,
     })),
+    persistentvolumeclaims: (scene.claims ?? []).map((name) => inApps("PersistentVolumeClaim", name, {})),
     services: [serviceOf("store", "apps", "10.96.0.7", 8200), serviceOf("redis", "data", "10.96.0.8", 6379)],
     pods: [
       inApps("Pod", "db-0", { metadata: { labels: { app: "db" } }, status: { phase: "Running", podIP: "10.244.0.9" } }),
@@ -612,4 +614,12 @@ test("a claim's warning is the cause, unless its controller has only met another
   expect(await linesOf({ ...scene, events: [conflict, about('storageclass "fast" not found', 5)] })).toContain(
     'has no volume: storageclass "fast" not found',
   );
+});
+
+test("a claim is only called missing until it exists", async () => {
+  const message = '0/1 nodes are available: persistentvolumeclaim "data" not found. not found';
+  const volumes = [{ persistentVolumeClaim: { claimName: "data" } }];
+  const scene = { pod: unschedulable(message), volumes, events: [{ message }] };
+  expect(await linesOf(scene)).toContain('has no volume: persistentvolumeclaim "data" not found; check');
+  expect(await linesOf({ ...scene, claims: ["data"] })).toBe("");
 });
