@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
@@ -40,6 +41,8 @@ it("generated documents are up to date", () => {
     expect(readFileSync(join(packageRoot, path), "utf8") === text, `${path} is out of date; run npm run docs`).toBe(
       true,
     );
+  const unmarked = ["ls-files", ...files.map(({ path }) => `:(attr:!linguist-generated)${path}`)];
+  expect(execFileSync("git", unmarked, { cwd: packageRoot, encoding: "utf8" }), "add them to .gitattributes").toBe("");
 });
 
 describe("the stack file reference", () => {
