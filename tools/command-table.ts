@@ -17,7 +17,9 @@ export const maintainerCommands = {
       "[render|delivery|cluster|control-plane|host-loss|server|etcd|database|large-database|mesh|monitoring|idle|nodes|start|dev|status|everyday|library|package|import|pulumi]",
     ],
     options: ["rounds", "most", "megabytes", "cold", "published", "base"],
-    meanings: { base: { help: "for everyday: the commit whose package is measured instead of the checkout's" } },
+    meanings: {
+      base: { help: "for everyday and server: the commit whose package is measured instead of the checkout's" },
+    },
     load: async () => (await import("./bench/run-benchmarks.ts")).main,
   },
   check: {

@@ -14,11 +14,11 @@ import { shellQuote, withoutKeys } from "../../src/plan/util/index.ts";
 import { readJsonFile } from "../../src/system/files.ts";
 import type { Log } from "../../src/system/output.ts";
 import { run, tryRun } from "../../src/system/run.ts";
-import { smallApp, UserRepository, usersPath } from "../../test/support/user-repository.ts";
+import { smallApp, UserRepository } from "../../test/support/user-repository.ts";
 import { root } from "./bench-paths.ts";
 import { changedLine, type Project, unchangedTrials } from "./everyday-trials.ts";
-import { type BenchOptions, type MeasuredCommand, measureInTurn, runCommand } from "./measure.ts";
-import { installed, judged } from "./package.ts";
+import { type MeasuredCommand, measureInTurn, type PackageOptions, runCommand } from "./measure.ts";
+import { installed } from "./package.ts";
 import { SlowLine } from "./slow-line.ts";
 import { statusTable } from "./status.ts";
 import type { Row } from "./table.ts";
@@ -27,28 +27,19 @@ import { runTrials } from "./trials.ts";
 const app = "everyday";
 const port = 9631;
 const stackFile = "Pulumi.dev.yaml";
-/** The highest multiples of kubectl's time on the checkout's Node. */
-const aims = { table: 3, read: 4, up: 1.5 };
 const manyServices = 10;
 
 /** A command of quorum that is compared with kubectl. */
 interface Measurement extends Pick<MeasuredCommand, "until"> {
   readonly title: string;
   readonly command: string;
-  /** @default none */
-  readonly aim?: number;
-}
-
-interface EverydayOptions extends BenchOptions {
-  /** The commit whose package is measured. @default the checkout, with its changes */
-  readonly base: string | undefined;
 }
 
 /**
- * Measures the installed package on the stack that `init` writes for a small app, with the machine's Node and with the checkout's.
+ * Measures the installed package on the stack that `init` writes for a small app.
  * A changed line and a slow line follow, and `status` with more services.
  */
-export async function benchEveryday({ rounds = 3, base, log }: EverydayOptions): Promise<Row[]> {
+export async function benchEveryday({ rounds = 3, base, log }: PackageOptions): Promise<Row[]> {
   const cluster = await localCluster();
   if (cluster?.kubeconfig === undefined) throw new Error("the local cluster does not run; npm start brings it up");
   const [path, kubeconfig] = [await toolPath("kubectl"), join(root, cluster.kubeconfig)];
@@ -84,14 +75,14 @@ export async function benchEveryday({ rounds = 3, base, log }: EverydayOptions):
       (await runCommand(installed(user.directory, "up"))).stdout.includes("nothing to change");
     if (!(await isSettled()) && !(await isSettled())) throw new Error("the third up still had changes");
     const getPeer = ["kubectl get deploy,pods", get] as const;
-    const table = { command: "status", until: statusTable, aim: aims.table };
-    const reads = ["status", "logs", "history"].map((command) => ({ title: command, command, aim: aims.read }));
+    const table = { command: "status", until: statusTable };
+    const reads = ["status", "logs", "history"].map((command) => ({ title: command, command }));
     for (const each of [get, ...reads.map(({ command }) => installed(user.directory, command))]) await runCommand(each);
     log("status, logs and history");
     const rows = await compare(user, [{ ...table, title: "status until its table" }, ...reads], getPeer, rounds);
     log("up without changes");
     const applyPeer = [`kubectl apply of ${objects.length} objects, a dry run`, apply] as const;
-    rows.push(...(await compare(user, [{ title: "up", command: "up", aim: aims.up }], applyPeer, rounds)));
+    rows.push(...(await compare(user, [{ title: "up", command: "up" }], applyPeer, rounds)));
 
     const namespace = deployment?.metadata.namespace ?? "";
     rows.push(
@@ -167,7 +158,11 @@ async function compareChanges(user: UserRepository, cluster: Cluster, rounds: nu
     const apply = { title: "kubectl's dry run", run: () => user.shell(`${kubectl} ${args}`) };
     // kubectl keeps its discovery for each address.
     await apply.run();
-    const trials = [changed, ...unchangedTrials(user, project, apply)];
+    const trials = [
+      changed,
+      ...unchangedTrials(user, project, apply),
+      { title: "rollback", run: () => quorum("rollback") },
+    ];
     return [...near, ...(await runTrials(trials, { rounds, log, line }))];
   } finally {
     writeFileSync(file, direct);
@@ -233,24 +228,14 @@ async function compare(
   peer: readonly [string, MeasuredCommand],
   rounds: number,
 ): Promise<Row[]> {
-  const [version = "", file = ""] = (await user.shell("node --version && node --print process.execPath")).split("\n");
-  const nodes = new Map([
-    [version, file],
-    [process.version, process.execPath],
+  const runs = measurements.map(({ title, command, until }): [string, MeasuredCommand] => [
+    title,
+    { ...installed(user.directory, command), until },
   ]);
-  const runs = measurements.flatMap(({ title, command, until, aim }) =>
-    [...nodes].map(([each, node]) => ({
-      name: `${title}, Node ${each}`,
-      command: { ...installed(user.directory, command), file: node, env: { PATH: usersPath() }, until },
-      aim: each === process.version ? aim : undefined,
-    })),
-  );
-  const commands = new Map([peer, ...runs.map(({ name, command }) => [name, command] as const)]);
+  const commands = new Map([peer, ...runs]);
   const results = await measureInTurn(commands, rounds);
   return [...results].map(([measurement, taken]): Row => {
     const multiple = taken.seconds / (results.get(peer[0])?.seconds ?? NaN);
-    const text = measurement === peer[0] ? "" : `${multiple.toFixed(1)} × kubectl`;
-    const aim = runs.find(({ name }) => name === measurement)?.aim;
-    return { measurement, ...taken, remark: aim === undefined ? text : judged(text, multiple, aim) };
+    return { measurement, ...taken, remark: measurement === peer[0] ? "" : `${multiple.toFixed(1)} × kubectl` };
   });
 }

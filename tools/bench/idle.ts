@@ -11,8 +11,6 @@ import type { BenchOptions } from "./measure.ts";
 /** The release before every workload was monitored. */
 const baseline = "ff2fb6a";
 const namespaces = { before: "bench-idle-before", now: "bench-idle-now" };
-/** Most usage, as a multiple of the baseline's. */
-const aim = 1.1;
 /** Until the log agents have read the existing logs, and rates have their whole range. */
 const warmUpSeconds = 300;
 const sampleSeconds = 10;
@@ -47,11 +45,9 @@ export async function benchIdle({ rounds: minutes = 10, log }: BenchOptions): Pr
     const targets = await sameTargets(cluster);
     const rows = compared.map((name, index) => rowOf(name, minutes * 60, before[index], now[index]));
     const [sumBefore, sumNow] = [sumOf(before), sumOf(now)];
-    const isMet = sumNow.cpuSeconds <= aim * sumBefore.cpuSeconds && sumNow.memoryMiB <= aim * sumBefore.memoryMiB;
     const total = rowOf("together", minutes * 60, sumBefore, sumNow);
-    const remark = `${total.remark}; aim ≤ ${aim}: ${isMet ? "met" : "missed"}`;
     const note = `both Prometheus scrape ${targets} targets, and today's also the site checks; memory is the mean, not the peak`;
-    return [...rows, { ...total, remark, note }];
+    return [...rows, { ...total, note }];
   } finally {
     await remove();
   }

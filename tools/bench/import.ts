@@ -19,7 +19,7 @@ export async function benchImport({ rounds = 7, log }: BenchOptions): Promise<Ro
     await install(parent);
     log("init with 500 and 50,000 source files");
     const [small, large] = [await initIn(parent, 500), await initIn(parent, 50_000)];
-    return await compare("init, 50,000 source files", large, ["500 files", small], 1.2, rounds);
+    return await compare("init, 50,000 source files", large, ["500 files", small], rounds);
   } finally {
     rmSync(parent, { recursive: true, force: true });
   }

@@ -12,8 +12,6 @@ import { countByKind, type ManifestObject, readManifests } from "./manifest-obje
 import { benchDir } from "./bench-paths.ts";
 import type { Row } from "./table.ts";
 
-/** Target duration of a no-op `up` on 2 cores. */
-const aimedSeconds = 5;
 const manifestsFile = join(benchDir, "cluster-objects.yaml");
 
 /** Why the local cluster cannot be measured now; undefined when it can. */
@@ -54,7 +52,6 @@ export async function benchCluster({ rounds = 5, log }: BenchOptions): Promise<R
   const own = metrics.get(names.up)?.seconds ?? NaN;
   const about: Record<string, Pick<Row, "remark" | "note">> = {
     [names.up]: {
-      remark: `aim ≤ ${aimedSeconds} s: ${own <= aimedSeconds ? "met" : "missed"}`,
       note: changed.length === 0 ? "no object changed" : `these objects changed meanwhile: ${changed.join(", ")}`,
     },
     [names.kubectl]: { note: `as a dry run on the server, of ${countByKind(objects)}` },

@@ -149,3 +149,8 @@ export function median(values: readonly (number | undefined)[]): number | undefi
 export function quantile(rising: readonly number[], share: number): number {
   return rising[Math.max(0, Math.ceil(share * rising.length) - 1)] ?? NaN;
 }
+
+export interface PackageOptions extends BenchOptions {
+  /** The commit whose package is measured. @default the checkout, with its changes */
+  readonly base: string | undefined;
+}

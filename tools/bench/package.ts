@@ -25,10 +25,10 @@ export async function benchPackage({ rounds = 7, log }: BenchOptions): Promise<R
   try {
     log("building, packing and installing the package");
     const bytes = await install(project);
-    const rows: Row[] = [{ measurement: "archive", remark: judged(`${(bytes / 1e6).toFixed(1)} MB`, bytes / 1e6, 8) }];
+    const rows: Row[] = [{ measurement: "archive", remark: `${(bytes / 1e6).toFixed(1)} MB` }];
     const node = { file: process.execPath, args: ["--eval", ""] };
     log("--help, and the render of 10 services");
-    rows.push(...(await compare("--help", installed(project, "--help"), ["bare Node", node], 3, rounds * 3)));
+    rows.push(...(await compare("--help", installed(project, "--help"), ["bare Node", node], rounds * 3)));
     rows.push(...(await benchRender(project, rounds)));
     const problem = clusterProblem();
     if (problem !== undefined) return [...rows, skippedRow(problem)];
@@ -67,7 +67,7 @@ async function benchRender(project: string, rounds: number): Promise<Row[]> {
   const [script = "", ...args] = commands.get(floor)?.args ?? [];
   cpSync(script, join(project, "floor.js"));
   const loop = { file: process.execPath, args: [join(project, "floor.js"), ...args] };
-  return compare("render of 10 services", render, [floor, loop], 1.4, rounds);
+  return compare("render of 10 services", render, [floor, loop], rounds);
 }
 
 async function benchUp(project: string, rounds: number): Promise<Row[]> {
@@ -91,7 +91,7 @@ async function benchUp(project: string, rounds: number): Promise<Row[]> {
     writeFileSync(file, readManifests(join(project, "applied")).map(toManifest).join("---\n"));
     // As quorum's own field manager, so that the objects do not change between the two.
     const args = ["--kubeconfig", kubeconfig, "apply", "--server-side", "--field-manager=quorum", "--filename", file];
-    const rows = await compare("up of them, no change", up, ["kubectl apply", { file: kubectl, args }], 3, rounds);
+    const rows = await compare("up of them, no change", up, ["kubectl apply", { file: kubectl, args }], rounds);
     const { stdout } = await runCommand(up);
     if (!/^nothing to change/m.test(stdout)) throw new Error(`up had changes after kubectl apply:\n${stdout}`);
     const peer = { title: "kubectl apply", prepare: removeAll, run: () => run(kubectl, args) };
@@ -102,12 +102,10 @@ async function benchUp(project: string, rounds: number): Promise<Row[]> {
   }
 }
 
-/** @param aim the maximum of quorum's time, as a multiple of the peer's */
 export async function compare(
   what: string,
   command: MeasuredCommand,
   peer: readonly [string, MeasuredCommand],
-  aim: number,
   rounds: number,
 ): Promise<Row[]> {
   const commands = new Map([[ours, command], peer]);
@@ -115,8 +113,5 @@ export async function compare(
   await measureInTurn(commands, 1);
   const results = await measureInTurn(commands, rounds);
   const multiple = (results.get(ours)?.seconds ?? NaN) / (results.get(peer[0])?.seconds ?? NaN);
-  return comparedRows(what, results, ours, { remark: judged(`${multiple.toFixed(2)} ×`, multiple, aim) });
+  return comparedRows(what, results, ours, { remark: `${multiple.toFixed(2)} ×` });
 }
-
-export const judged = (text: string, value: number, aim: number): string =>
-  `${text}; aim ≤ ${aim}: ${value <= aim ? "met" : "missed"}`;

@@ -13,9 +13,6 @@ import { kubeconfig } from "./monitoring-cluster.ts";
 import { install, installed } from "./package.ts";
 import { type Row, spread } from "./table.ts";
 
-/** The share of a `pulumi up` without checks that they may add. */
-const aim = 1 / 3;
-
 /** Measures what the checks of `deploy()` and the end of a deployment add to a plain `pulumi up` of ten services. */
 export async function benchPulumi({ rounds = 5, log }: BenchOptions): Promise<Row[]> {
   refuseWithoutCluster();
@@ -47,7 +44,7 @@ export async function benchPulumi({ rounds = 5, log }: BenchOptions): Promise<Ro
         }
       }
       const added = (median(withChecks.map((seconds, round) => seconds / (without[round] ?? NaN))) ?? NaN) - 1;
-      const remark = `adds ${Math.round(added * 100)} %; aim ≤ a third: ${added <= aim ? "met" : "missed"}`;
+      const remark = `adds ${Math.round(added * 100)} %`;
       return [{ ...spread(`${what}: with the checks`, withChecks), remark }, spread(`${what}: without`, without)];
     };
     return [...(await compare("no change", () => undefined)), ...(await compare("one variable", changeVariable))];

@@ -36,8 +36,6 @@ export interface RenderOptions {
 
 const sizes = [10, 100, 1000] as const;
 export const sizesUpTo = (max: number = sizes[2]) => sizes.filter((size) => size <= max);
-/** Target duration of the largest render, as a multiple of the baseline. */
-const aimedMultipleOfFloor = 1.5;
 
 export const ours = "quorum render";
 export const floor = "bare loop over the SDK (floor)";
@@ -189,15 +187,9 @@ export function helmHome(): Record<string, string> {
 function sizeRows(size: number, objects: readonly ManifestObject[], results: Results): Row[] {
   const own = results.get(ours)?.seconds ?? NaN;
   return comparedRows(`${size.toLocaleString("en")} services`, results, ours, {
-    remark: ofFloor(size, own / (results.get(floor)?.seconds ?? NaN)),
+    remark: `${(own / (results.get(floor)?.seconds ?? NaN)).toFixed(2)} × the floor`,
     note: `${countByKind(objects)}; the peers make the same, field by field`,
   });
-}
-
-function ofFloor(size: number, multiple: number): string {
-  const remark = `${multiple.toFixed(2)} × the floor`;
-  if (size !== sizes.at(-1)) return remark;
-  return `${remark}; aim ≤ ${aimedMultipleOfFloor}: ${multiple <= aimedMultipleOfFloor ? "met" : "missed"}`;
 }
 
 /** Marginal cost per service between two sizes; constant if the cost is linear. */

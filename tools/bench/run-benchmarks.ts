@@ -95,8 +95,8 @@ function readArguments(argv: string[]): Requested & { readonly part: string | un
   const start = cold ? "cold" : published ? "published" : "warm";
   if (start !== "warm" && part !== "start")
     throw new Error(`--${start} is given, but only bench start knows it; ${usage}`);
-  if (base !== undefined && part !== "everyday")
-    throw new Error(`--base is given, but only bench everyday knows it; ${usage}`);
+  if (base !== undefined && !["everyday", "server"].includes(part ?? ""))
+    throw new Error(`--base is given, but only bench everyday and bench server know it; ${usage}`);
   if (cold && published) throw new Error(`--cold and --published are given, but a start is one of the two; ${usage}`);
   if (rounds !== undefined && ["start", "control-plane", "nodes", "library", "large-database"].includes(part ?? "")) {
     throw new Error(`--rounds is given, but bench ${part} has one round; ${usage}`);

@@ -5,11 +5,12 @@ import { mapValues } from "../../src/plan/util/index.ts";
 import { socketDirOf } from "../../src/system/paths.ts";
 import { succeed } from "../../test/e2e/support/quorum.ts";
 import { Internet } from "../../test/e2e/support/rented/internet.ts";
+import { earlierArchive } from "../../test/support/package-archive.ts";
 import { describeUse, platformUse, podUse } from "../../test/soak/support/pod-use.ts";
 import { fromGuide, SmallShop, smallServer } from "../../test/e2e/support/rented/small-shop.ts";
 import { changedLine, type Project, unchangedTrials } from "./everyday-trials.ts";
 import { behindSlowLine } from "./far-server.ts";
-import { type BenchOptions, timed } from "./measure.ts";
+import { type PackageOptions, timed } from "./measure.ts";
 import type { Row } from "./table.ts";
 import { runTrials } from "./trials.ts";
 import { fromSharing, stagingSecrets } from "../../test/e2e/support/rented/sharing-guide.ts";
@@ -18,7 +19,7 @@ import { fromSharing, stagingSecrets } from "../../test/e2e/support/rented/shari
 const healthChecks = { "services/web/probes": "/", "services/worker/probes": { command: ["true"] } };
 
 /** From a bare server to HTTPS, everyday commands from near and far, what the platform then requests and uses, and a further stack. */
-export async function benchServer({ rounds = 3, log }: BenchOptions): Promise<Row[]> {
+export async function benchServer({ rounds = 3, base, log }: PackageOptions): Promise<Row[]> {
   const [internet, server, shop] = [new Internet(), smallServer(1), new SmallShop()];
   const stopped = existingHosts();
   const project = projectOf(shop);
@@ -33,7 +34,7 @@ export async function benchServer({ rounds = 3, log }: BenchOptions): Promise<Ro
   };
   try {
     for (const name of stopped) await stopHost(name);
-    await shop.create();
+    await shop.create(base === undefined ? undefined : await earlierArchive(base));
     await internet.start();
     await internet.startAccounts();
     await server.create();

@@ -25,9 +25,6 @@ interface StartRecord {
 const kinds = ["cold", "published", "warm"] as const;
 export type StartKind = (typeof kinds)[number];
 
-/** Target durations on 2 cores. */
-const aimedSeconds: Readonly<Record<StartKind, number>> = { cold: 10 * 60, published: 12 * 60, warm: 45 };
-
 /** Cache directory of runs that start with an empty cache. */
 const caches = join(benchDir, "caches");
 type Caches = Readonly<Record<string, string>>;
@@ -99,11 +96,10 @@ function recordRows(kind: StartKind): Row[] {
   const record = JSON.parse(readFileSync(recordFile(kind), "utf8")) as StartRecord;
   const { date, revision: created, seconds, againSeconds } = record;
   const { [answered]: untilResponse, ...phases } = record.phases;
-  const remark = `aim ≤ ${aimedSeconds[kind]} s: ${seconds <= aimedSeconds[kind] ? "met" : "missed"}`;
   const rest = seconds - Object.values(phases).reduce((sum, phase) => sum + phase, 0);
   const note = `phases: ${describePhases({ ...phases, "all else": rest })} (${date}, quorum ${created})`;
   return [
-    { measurement: `npm start, ${kind}`, seconds, remark, note },
+    { measurement: `npm start, ${kind}`, seconds, note },
     ...(untilResponse === undefined
       ? []
       : [{ measurement: `npm start, ${kind}, until the apps responded`, seconds: untilResponse }]),
