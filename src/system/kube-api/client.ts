@@ -90,6 +90,7 @@ export interface LogQuery {
 type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
 const pageSize = 500;
+const updateAttempts = 8;
 
 const withQuery = (path: string, query: Query): string => {
   const fields = Object.entries(present(query)).map(([name, value]): [string, string] => [name, String(value)]);
@@ -161,11 +162,19 @@ export class ApiClient {
   async update<Item = KubeObject>(object: object, options: WriteOptions = {}): Promise<Item> {
     const { metadata, ...type } = object as KubeObject;
     const path = await this.#pathOf(type, metadata, options);
-    const resourceVersion =
-      metadata["resourceVersion"] ?? (await this.find(type, metadata, options))?.metadata["resourceVersion"];
     const query = writeQuery({ manager: "kubectl-replace", validation: "Strict", ...present(options) });
-    const document = { ...object, metadata: { ...metadata, resourceVersion } };
-    return this.#send({ method: "PUT", path: withQuery(path, query) }, document, options);
+    const named = metadata["resourceVersion"];
+    for (let attempt = 1; ; attempt++) {
+      const reading = { ...options, isFresh: attempt > 1 };
+      const resourceVersion = named ?? (await this.find(type, metadata, reading))?.metadata["resourceVersion"];
+      const document = { ...object, metadata: { ...metadata, resourceVersion } };
+      try {
+        return await this.#send({ method: "PUT", path: withQuery(path, query) }, document, options);
+      } catch (error) {
+        // During a rollout, a controller writes the object's status several times a second.
+        if (named !== undefined || !hasReason(error, "Conflict") || attempt === updateAttempts) throw error;
+      }
+    }
   }
 
   /** Server-side apply, which refuses unknown fields. @param options `force` takes the fields of other managers */

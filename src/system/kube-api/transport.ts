@@ -40,6 +40,8 @@ export interface RequestOptions {
   readonly signal?: AbortSignal | undefined;
   /** Whether the request is repeated after a transient error. @default all but a POST that the server may have seen */
   readonly idempotent?: boolean | undefined;
+  /** Whether a GET is sent even if the current reading already has its response. @default false */
+  readonly isFresh?: boolean | undefined;
   /** Gets the warnings of each response, also of a refusal. */
   readonly onWarning?: ((line: string) => void) | undefined;
 }
@@ -121,7 +123,7 @@ export class Transport {
     const send = () => this.#repeat(sent, options, async (response) => ({ ...response, text: await textOf(response) }));
     // Such a request has its own end, or is part of a background task.
     const isOwn = options.signal !== undefined || options.evenIfInterrupted === true;
-    if (request.method !== "GET" || isOwn || isForwarded(request.path)) return send();
+    if (request.method !== "GET" || isOwn || options.isFresh === true || isForwarded(request.path)) return send();
     const { kubeconfig, context } = this.settings.access;
     return sharedRead(JSON.stringify([kubeconfig, context, request.path]), send);
   }

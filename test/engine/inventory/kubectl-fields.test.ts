@@ -7,6 +7,9 @@ import {
   takeKubectlFields,
 } from "../../../src/engine/inventory/kubectl-fields.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
+import { shareReads } from "../../../src/system/kube-api/shared-reads.ts";
+import { fakeClient } from "../../support/fake-api/client.ts";
+import { ok, refuse } from "../../support/fake-api/requests.ts";
 import { FakeCluster } from "../../support/fake-kubectl.ts";
 
 const restartedAt = "kubectl.kubernetes.io/restartedAt";
@@ -50,6 +53,22 @@ test("lists what only kubectl added, without its value: no restart, no replicas,
   const [paths = []] = (await findKubectlFields(new FakeCluster([]).kubectl, [{ object, live }])).values();
   expect(kubectlFieldsLine(object, paths, "removes")).toBe("! web has env[DEBUG] from kubectl; up removes it");
   expect(kubectlFieldsLine(object, paths, "keeps")).toContain("up keeps it, unless quorum:edition is 3");
+});
+
+test("lists them during a rollout, in which a controller has written the object since it was read", async () => {
+  let version = 1;
+  const kubectl = fakeClient(({ verb, body }) => {
+    if (verb === "get") return ok({ ...live, metadata: { ...live.metadata, resourceVersion: String(version) } });
+    const sent = body as KubeObject;
+    return sent.metadata["resourceVersion"] === String(version) ? ok(sent) : refuse("Conflict");
+  });
+  using _reading = shareReads();
+  await kubectl.find(live, live.metadata);
+  version++;
+  const [paths = []] = (await findKubectlFields(kubectl, [{ object, live }])).values();
+  expect(paths).toEqual([expect.stringContaining("env[DEBUG]")]);
+  const stale = { ...live, metadata: { ...live.metadata, resourceVersion: "1" } };
+  await expect(kubectl.update(stale)).rejects.toThrow("Conflict");
 });
 
 test("never lists the keys of a Secret", async () => {
