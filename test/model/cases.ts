@@ -50,6 +50,7 @@ export const withFakeFaults: Readonly<Record<string, string>> = {
     "up web.v=2; rollback; secret mistyped; secret second; up web.v=3 <28",
   "a new secret after a rollback and a failed release, while a deployment is on its way":
     "up web.v=2; rollback; up web.fault=crash; secret second; up web.fault= <28",
+  "a new secret while the same old one is on its way": "secret third; secret mistyped; secret third <46; advice",
   "a hotfix while a rollback is on its way": "up web.v=2; up web.v=3; rollback <80",
   "a good release whose connection drops": "up web.v=2 ~rollout; secret second",
   "a bad release whose connection drops": "up web.fault=crash ~rollout",

@@ -347,6 +347,10 @@ function needsDamaged({ before, after, run, wish }: Outcome): boolean {
 const isBehind = ({ before, run, wish }: Outcome): boolean =>
   run?.line === "up" && (wish?.commit ?? 0) < (before.releases.get(before.deployed)?.commit ?? 0);
 
+/** Whether a `secret set` says that the one which has overtaken it has replaced its value. */
+export const isSuperseded = ({ before, run }: Outcome): boolean =>
+  run?.isOvertaken === true && before.last?.input !== undefined && run.text.includes("was stored again");
+
 /** Whether the app differs from the release that last served. */
 export const isMixed = ({ releases, served, objects }: Model): boolean =>
   differences(releases.get(served)?.objects ?? [], objects).some((each) => !isException(each, [], []));
@@ -359,6 +363,7 @@ function isRightlyRefused(outcome: Outcome): boolean {
   const { before, after, run, wish, settings } = outcome;
   if (differences(before.objects, after.objects).length > 0) return false;
   const previous = before.last?.line ?? "";
+  if (isSuperseded(outcome)) return !run?.text.includes("the new value is saved");
   if (run?.isOvertaken === true && run.text.includes("since this run began"))
     return run.line === "rollback" || previous.startsWith("rollback");
   // It was refused before its Lease, for the stack as it was then.

@@ -35,7 +35,7 @@ import {
   variablesOf,
   workloadsIn,
 } from "./objects.ts";
-import { brokenRules, changedIn, isMixed } from "./rules.ts";
+import { brokenRules, changedIn, isMixed, isSuperseded } from "./rules.ts";
 import type { World } from "./world.ts";
 
 const setSecret = "secret set API_KEY";
@@ -237,7 +237,7 @@ function learn(outcome: Outcome): Outcome {
     });
   else if (wish !== undefined && !releases.has(number)) releases.set(number, { ...wish, objects: undefined });
   const isStored = run.input !== undefined && (run.code === 0 || /: (stored|encrypted) in/.test(run.text));
-  const values = isStored ? [...before.secrets, run.input] : before.secrets;
+  const values = isStored && !isSuperseded(outcome) ? [...before.secrets, run.input] : before.secrets;
   const secrets =
     (run.code === 0 || (isWritten && !unreadyIn(after.objects).includes("web"))) && /^(up|secret)/.test(run.line)
       ? values.slice(-1)

@@ -1,5 +1,6 @@
 import { list } from "../../plan/util/index.ts";
 import type { Flags, Run } from "../stack/run.ts";
+import { SupersededSecret } from "../secrets/kept-secrets.ts";
 import type { NewValue } from "../secrets/secret-input.ts";
 import { clusterForm, staysOnMachine } from "../records/secret-keys.ts";
 import { openStore, releasedSecrets, type StackStore } from "../secrets/stack-store.ts";
@@ -45,6 +46,8 @@ export async function deploySecrets(
 
 function withAdvice(error: unknown, stack: string): unknown {
   const again = `npx quorum secret set --stack ${stack}`;
+  if ((error instanceof FailedRun ? error.cause : error) instanceof SupersededSecret)
+    return withNextStep(error, `to replace it with yours, run ${again} again`);
   if (!(error instanceof FailedRun && error.cause instanceof NotReadyError))
     return withNextStep(
       error,

@@ -70,6 +70,9 @@ export async function keepRunningSecrets(run: Run, { isRollback = false } = {}):
   return { ...kept, storeChanges };
 }
 
+/** Another `secret set` has replaced the value that this one has stored. */
+export class SupersededSecret extends Error {}
+
 /** The run with the values that `secret set` has just stored. */
 export async function withNewSecrets(run: Run, values: ReadonlyMap<string, string>): Promise<Run> {
   const store = await openStore(run.stack);
@@ -79,7 +82,7 @@ export async function withNewSecrets(run: Run, values: ReadonlyMap<string, strin
     const stored = store.values.get(key);
     if (stored === undefined || isEncrypted) return [];
     if (stored.value !== value)
-      throw new Error(`secret ${key} was stored again ${storedBy(stored)}, and that value counts`);
+      throw new SupersededSecret(`secret ${key} was stored again ${storedBy(stored)}, and that value counts`);
     return [[key, stored.time] as const];
   });
   const secretVersions = { ...run.secretVersions, ...Object.fromEntries(versions) };
