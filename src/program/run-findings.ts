@@ -37,9 +37,14 @@ export function annotateForRun({ annotations: all = {} }: RunFindings): pulumi.R
     const { kind = "", metadata } = props as ObjectProps;
     if (!type.startsWith("kubernetes:") || !kinds.has(kind) || metadata === undefined) return undefined;
     const annotated = change(metadata, (known) => {
-      const added = all[`${kind}/${known.name}`];
-      if (added === undefined) return known;
-      return { ...known, annotations: change(known.annotations ?? {}, (given) => ({ ...given, ...added })) };
+      const annotationsFor = (name: unknown): pulumi.Input<object> | undefined => {
+        const added = all[`${kind}/${String(name)}`];
+        return added ? change(known.annotations ?? {}, (given) => ({ ...given, ...added })) : known.annotations;
+      };
+      // The name of a one-off Job depends on its image.
+      const name: unknown = known.name;
+      const annotations = pulumi.Output.isInstance(name) ? name.apply(annotationsFor) : annotationsFor(name);
+      return annotations === undefined ? known : { ...known, annotations };
     });
     return { props: { ...props, metadata: annotated }, opts };
   };
