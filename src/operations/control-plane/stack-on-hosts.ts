@@ -1,7 +1,7 @@
 import type { Config } from "../../config/parse.ts";
 import type { Kubectl } from "../../engine/kubernetes/kubectl.ts";
 import type { StackOnHosts } from "../../plan/control-plane/index.ts";
-import { hostnamesOf, servicesOnHosts, stackIngresses } from "../../plan/ingress/index.ts";
+import { hostnamesOf, redirectedHostnames, servicesOnHosts, stackIngresses } from "../../plan/ingress/index.ts";
 import { classlessClaims } from "../../plan/platform/index.ts";
 import { statusOf } from "../../engine/kubernetes/live-fields.ts";
 import { nodeVolumes } from "../../engine/kubernetes/local-volumes.ts";
@@ -24,10 +24,11 @@ export async function stackOnHosts(config: Config, kubectl?: Pick<Kubectl, "list
       what: `service ${name}`,
     })),
   );
+  const redirected = Object.keys(config.services).flatMap((name) => redirectedHostnames(name, config));
   return {
     ingressPorts: hostPorts === true ? [httpPort, httpsPort] : [],
     ...(servicePorts.length > 0 && { servicePorts }),
-    hostnames: [...new Set(Object.values(stackIngresses(config)).flatMap(hostnamesOf))].sort(),
+    hostnames: [...new Set([...Object.values(stackIngresses(config)).flatMap(hostnamesOf), ...redirected])].sort(),
     volumes: [...new Set([...planned, ...hosts.keys()])].sort().map((claim) => ({ claim, host: hosts.get(claim) })),
   };
 }

@@ -39,3 +39,12 @@ test("a volume is lost with its host, and with any host while that is unknown", 
   const lines = (await page({ spec, status: { phase: "Bound" } })).split("\n");
   expect(lines.filter((line) => line.includes("db-data"))).toEqual([expect.stringMatching(/^ +cp-b +work/)]);
 });
+
+test("a name that only redirects needs a DNS record too", async () => {
+  const annotations = { "nginx.ingress.kubernetes.io/from-to-www-redirect": "true" };
+  const [name = ""] = Object.keys(config.services).filter(
+    (each) => String(config.services[each]?.ingress?.hostname) === "pay.example.com",
+  );
+  const sections = merge(stackSections("rented"), { services: { [name]: { ingress: { annotations } } } }) as Sections;
+  expect((await stackOnHosts(parseConfig(sections))).hostnames).toContain("www.pay.example.com");
+});
