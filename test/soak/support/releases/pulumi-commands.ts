@@ -43,7 +43,7 @@ export function pulumiCommandSteps(step: Step, { shop, site }: OnLocalCluster): 
     await shop.kubectl("scale deployment api --replicas 2");
     await shop.kubectl("delete networkpolicy default-deny --ignore-not-found");
     const preview = await shop.exits(7, "pulumi preview --expect-no-changes");
-    expect(preview).toMatch(/Deployment \S*api was changed outside Pulumi \(spec.replicas\)/);
+    expect(preview).toMatch(/Deployment \S*api was changed outside Pulumi \(replicas\)/);
     expect(preview).toMatch(/NetworkPolicy \S*default-deny was deleted outside Pulumi/);
     await shop.release("without a policy");
     const output = await shop.shown(ofGuide("--yes\n"));
