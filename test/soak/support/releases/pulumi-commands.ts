@@ -98,7 +98,8 @@ export function pulumiCommandSteps(step: Step, { shop, site }: OnLocalCluster): 
 
       await shop.typed("pulumi stack rename stage --stack staging");
       await shop.shown(advisedIn(await shop.exits(1, "pulumi preview --stack stage"), "up"));
-      await shop.shown("pulumi preview --stack stage --expect-no-changes");
+      // After an update that starts no rollout, Pulumi's provider sometimes records the Deployment as it was before.
+      await shop.shown("pulumi refresh --yes --stack stage; pulumi preview --stack stage --expect-no-changes");
       expect([await uids(), (await shop.history("--stack stage")).at(-1)?.number]).toEqual([before, 1]);
       expect(await shop.kubectl("get configmaps -n quorum-system -o name")).not.toContain("staging");
 
