@@ -109,7 +109,7 @@ async function settle(
   const broken = workloads.filter(isApp).filter(isBroken);
   const suspects = workloads.filter((object) => isApp(object) && history?.hasNewSecret(object) === true);
   const secrets = (await Promise.all(suspects.map((object) => newSecretLines(kubectl, plan, object)))).flat();
-  const edits = workloads.flatMap((object) => keptEditLines(plan, object));
+  const edits = workloads.flatMap((object) => keptEditLines(plan, object, history?.exceptions));
   return {
     unproven: Object.fromEntries(Object.entries(unproven).filter(([key]) => open.includes(key))),
     returned: {
@@ -125,14 +125,22 @@ async function settle(
   };
 }
 
-/** The last working revision may have edits by kubectl. Its restore makes them quorum's fields, so `status` no longer finds them. */
-function keptEditLines({ changes }: Failure["plan"], workload: KubeObject): string[] {
-  const before = changes.find(({ desired }) => desired.key === keyOfObject(workload))?.live;
+/**
+ * The last working revision may have edits by kubectl. Its restore makes them quorum's fields, so `status` no longer finds them.
+ *
+ * @param earlier the exceptions of the failed release before this one, which alone know the edits that its rollback has restored
+ */
+function keptEditLines({ changes }: Failure["plan"], workload: KubeObject, earlier: readonly string[] = []): string[] {
+  const { live: before, fields = [] } = changes.find(({ desired }) => desired.key === keyOfObject(workload)) ?? {};
   if (before === undefined) return [];
+  const [start, end] = [`${workload.metadata.name} has `, " from kubectl"];
+  const named = earlier.find((line) => line.startsWith(start) && line.endsWith(end));
+  const restored = fields.flatMap(({ path }) =>
+    named?.includes(` ${shortPath(workload, path)}`) === true ? path : [],
+  );
   const others = [...diffObjects(before, workload).map(({ path }) => path), ...editedPaths(workload)];
-  const kept = editedPaths(before).filter((path) => !others.includes(path));
-  const fields = list(kept.map((path) => shortPath(workload, path)));
-  return kept.length === 0 ? [] : [`${workload.metadata.name} has ${fields} from kubectl`];
+  const kept = [...new Set([...editedPaths(before), ...restored])].filter((path) => !others.includes(path));
+  return kept.length === 0 ? [] : [start + list(kept.map((path) => shortPath(workload, path))) + end];
 }
 
 /** An interrupted run leaves no copy of the value that it replaces. The old pods then work, but only until they restart. */

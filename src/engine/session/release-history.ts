@@ -13,6 +13,8 @@ export interface ReleaseHistory {
   readonly unproven: Unproven | undefined;
   /** The `stillDown` of the latest release. */
   readonly stillDown: readonly string[];
+  /** How the app differs from the release that serves after a failed one. @default in nothing */
+  readonly exceptions?: readonly string[] | undefined;
   /** Whether a workload that is down is so by itself, or by a release that has ended, and not by a change that a run could still undo. */
   readonly isBlameless: (workload: KubeObject) => boolean;
   /** Whether a workload runs a build that the release which served last does not have, as after `dev`. */

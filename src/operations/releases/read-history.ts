@@ -52,6 +52,7 @@ export async function readHistory(
   return {
     unproven,
     stillDown: latest.stillDown ?? [],
+    exceptions: latest.serving?.exceptions,
     isBlameless: (workload) => {
       const key = keyOfObject(workload);
       if ((unproven !== undefined && !Object.hasOwn(unproven, key)) || latest.downBefore?.includes(key) === true)
