@@ -39,6 +39,9 @@ export const withFakeFaults: Readonly<Record<string, string>> = {
   "a database that loses its claim": "up migrate.v=1 web.calls=db db.v=1; lose; up; up web.v=2; lose; rollback; up",
   "a new key after edits by hand": "kubectl worker replicas; kubectl web DEBUG; secret second; up",
   "a release that fails after an edit by hand": "kubectl web DEBUG; up web.fault=500; secret second; recover",
+  "two releases that fail after an edit by hand": "kubectl web DEBUG; up web.fault=crash; repeat; up web.fault=",
+  "a new secret after an interrupted release has removed a file":
+    "up web.file=a; rollback !change; secret third; advice; secret third",
   "a stop of a service that was scaled by hand": "kubectl worker replicas; scale worker 0; scale worker reset",
   "a plan whose dry run meets the Job of another run":
     "up migrate.v=1 web.calls=db db.v=1; lose; kubectl web DEBUG; up web.rollback=false web.fault=crash ~change; lose; up migrate.v=1 <53",

@@ -51,7 +51,12 @@ const rules: Readonly<Record<string, (outcome: Outcome) => Problems>> = {
   *"a run fails only for what it changes or needs"(outcome) {
     const { before, after, run, wish } = outcome;
     if (run === undefined || run.isInterrupted) return;
-    if (run.code !== 0 && !isBad(outcome) && !needsDamaged(outcome) && !isRightlyRefused(outcome))
+    // An interrupted release may have removed a file from its ConfigMap, so that no pod of the old template starts.
+    const lacksFile =
+      run.input !== undefined &&
+      before.unfinished.includes("web") &&
+      /web cannot start[^]*npx quorum rollback/.test(run.text);
+    if (run.code !== 0 && !lacksFile && !isBad(outcome) && !needsDamaged(outcome) && !isRightlyRefused(outcome))
       yield "it has failed without a fault of its own";
     if (run.code === 0 && wish !== undefined && run.input === undefined)
       for (const name of unreadyIn(after.objects).filter((each) => unreadyIn(before.objects).includes(each)))

@@ -185,6 +185,8 @@ interface ReleaseEnd {
   readonly line: string;
   /** Whether a rollback is the way out, as the app may now have the objects of several releases. @default false */
   readonly needsRollback?: boolean;
+  /** Whether an interrupted release before this run may have left pods without their files. @default false */
+  readonly followsInterruption?: boolean;
   /** The lines about the migrations that stay applied. @default none */
   readonly migrations?: readonly string[];
 }
@@ -249,6 +251,7 @@ async function finishAmendment(
   return {
     line: `the app may still be a mix of releases, as ${releaseName(release)} is ${release.result}`,
     needsRollback,
+    followsInterruption: release.result === "unfinished" && lastDeployed(earlier) !== undefined,
   };
 }
 

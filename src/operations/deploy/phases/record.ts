@@ -84,8 +84,8 @@ async function recordFailure(run: WrittenRun, cause: Error): Promise<FailedRun> 
     const end = release && (await finish(release).catch(warnIfUnrecorded(log)));
     // A job that is repeated, or a deployment of the other services, may be all that is missing.
     const hasShortcut = cause instanceof NotReadyError && cause.failure.shortcut !== undefined;
-    const next =
-      end?.needsRollback === true && !hasShortcut ? `to undo it: npx quorum rollback --stack ${stack.name}` : undefined;
+    const needsRollback = end?.needsRollback === true || (end?.followsInterruption === true && lacksFiles(cause));
+    const next = needsRollback && !hasShortcut ? `to undo it: npx quorum rollback --stack ${stack.name}` : undefined;
     return new FailedRun(cause, {
       kind: "failed",
       state: end === undefined ? [] : [end.line, ...(end.migrations ?? [])],
@@ -95,4 +95,12 @@ async function recordFailure(run: WrittenRun, cause: Error): Promise<FailedRun> 
     if (error instanceof LeaseLostError) return overtaken(error);
     throw error;
   }
+}
+
+/** Whether pods cannot start for lack of a ConfigMap, a Secret or one of their keys, for which no value is to blame. */
+function lacksFiles(error: Error): boolean {
+  const causes = error instanceof NotReadyError ? error.failure.causes : [];
+  return causes.some(
+    (each) => typeof each !== "string" && each.causes.some(({ id }) => id === "config" || id === "setup"),
+  );
 }
