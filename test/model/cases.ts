@@ -42,6 +42,8 @@ export const withFakeFaults: Readonly<Record<string, string>> = {
   "two releases that fail after an edit by hand": "kubectl web DEBUG; up web.fault=crash; repeat; up web.fault=",
   "a new secret after an interrupted release has removed a file":
     "up web.file=a; rollback !change; secret third; advice; secret third",
+  "pods that have started with the file of an interrupted release":
+    "up web.file=a; up web.file=b !change; restart web; up web.file=a; up web.file=b; rollback !change; secret third; recover",
   "a stop of a service that was scaled by hand": "kubectl worker replicas; scale worker 0; scale worker reset",
   "a plan whose dry run meets the Job of another run":
     "up migrate.v=1 web.calls=db db.v=1; lose; kubectl web DEBUG; up web.rollback=false web.fault=crash ~change; lose; up migrate.v=1 <53",

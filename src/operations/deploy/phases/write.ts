@@ -11,6 +11,7 @@ import type { Deployment, PreparedRun, WrittenRun } from "../deployment.ts";
 import { guardMigrations, type Migrations } from "../guard-migrations.ts";
 import { watchOldPods } from "../killed-pods.ts";
 import { inSequence } from "../run-steps.ts";
+import { restartStalePods } from "../stale-files.ts";
 import { recordHostSteps } from "../unchanged-hosts.ts";
 
 /** Lets the engine change the objects. A failure is part of the result, which `record` has to store first. */
@@ -36,7 +37,9 @@ export async function write(run: PreparedRun, deployment: Deployment): Promise<W
       inSequence(run, deployment, [holdCertificates, carryCertificates]),
       hasRunSteps && recordHostSteps(run),
     ]);
-    return deployer.write(plan, { history, earlierMigrations, onRollout, onApplied });
+    const written = await deployer.write(plan, { history, earlierMigrations, onRollout, onApplied });
+    await inSequence(run, deployment, [restartStalePods]);
+    return written;
   };
   const result = await withJobLogs(
     run,
