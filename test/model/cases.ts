@@ -44,6 +44,8 @@ export const withFakeFaults: Readonly<Record<string, string>> = {
     "up web.file=a; rollback !change; secret third; advice; secret third",
   "pods that have started with the file of an interrupted release":
     "up web.file=a; up web.file=b !change; restart web; up web.file=a; up web.file=b; rollback !change; secret third; recover",
+  "a rollback after a mistyped secret has reached a service that was down":
+    "up web.mount=/storage api.fault=crash; break web; older secret mistyped; restart web; rollback; recover",
   "a stop of a service that was scaled by hand": "kubectl worker replicas; scale worker 0; scale worker reset",
   "a plan whose dry run meets the Job of another run":
     "up migrate.v=1 web.calls=db db.v=1; lose; kubectl web DEBUG; up web.rollback=false web.fault=crash ~change; lose; up migrate.v=1 <53",

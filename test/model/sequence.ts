@@ -245,8 +245,10 @@ function learn(outcome: Outcome): Outcome {
   const changed = run.isInterrupted && wish ? changedIn(before, wish) : [];
   const unfinished =
     isDeployed || (run.input === undefined && / serves$/m.test(run.text)) ? [] : [...before.unfinished, ...changed];
+  // A rollback keeps the value of a secret that got through while its service was down.
+  const keepsBadSecret = before.isStillDown === true && secretOf(after.objects, "web") === mistyped;
   const result = isDeployed
-    ? { deployed: number, served: number, isStillDown: run.code !== 0 }
+    ? { deployed: number, served: number, isStillDown: run.code !== 0 || keepsBadSecret }
     : {
         served: Number(/failed; release (\d+) serves/.exec(run.text)?.[1] ?? before.served),
         isStillDown: before.isStillDown === true || run.text.includes("nothing is undone"),
