@@ -29,6 +29,22 @@ export const maintainerCommands = {
     options: ["list"],
     load: async () => (await import("./commands/check.ts")).check,
   },
+  prove: {
+    group: "maintainers",
+    summary:
+      "run CI's stories on a cluster or a new server of yours, with the published images and the installed Pulumi",
+    options: ["context", "registry", "host", "domain", "bucket", "config-file", "out", "yes"],
+    meanings: {
+      context: { help: "the kubeconfig context of a cluster, from which the stack is removed again" },
+      registry: { help: "with --context: the registry for built images, if the cluster needs one" },
+      host: { help: "a new server, which is changed for good" },
+      domain: { value: "NAME", help: "with --host: a name that leads to the server, to test its certificate" },
+      "config-file": { help: "a stack file with keys to add to those from init, such as a proxy or a mirror" },
+      out: { help: "also write the final page to this file" },
+      yes: { help: "make the changes without a prompt" },
+    },
+    load: async () => (await import("./prove/main.ts")).main,
+  },
   pins: {
     group: "maintainers",
     summary: "check that every pinned image, chart and download exists; needs the internet",

@@ -10,7 +10,8 @@ export interface Counts {
   skipped: number;
 }
 
-interface Report {
+/** What vitest writes to `PROJECT.json` in the directory of a run. */
+export interface Report {
   readonly success: boolean;
   readonly testResults: readonly {
     readonly name: string;
@@ -22,6 +23,8 @@ interface Report {
     readonly assertionResults: readonly {
       readonly status: string;
       readonly fullName: string;
+      /** In milliseconds. */
+      readonly duration?: number;
       readonly failureMessages: readonly string[];
     }[];
   }[];

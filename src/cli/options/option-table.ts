@@ -216,6 +216,7 @@ export const optionTable = {
   list: { type: "boolean", help: "only list the steps" },
   check: { type: "boolean", help: "write nothing, and exit with code 1 if a file is outdated" },
   name: { type: "string", value: "NAME", help: "the name of the package" },
+  bucket: { type: "string", value: "URL", help: "with --host: an S3 bucket, to test a backup and its restore" },
   rounds: { type: "string", value: "NUMBER", help: "the number of measurements" },
   megabytes: { type: "string", value: "N", help: "with large-database: the size of the database (default: 5000)" },
   most: { type: "string", value: "10|100|1000", help: "with render and delivery: the maximum number of services" },

@@ -4,6 +4,7 @@ import { beforeEach } from "vitest";
 import { binaryPath } from "../../../src/local/toolchain/programs.ts";
 import { lastLines, runProcess } from "../../../src/system/process.ts";
 import { stateDir } from "../../../src/system/paths.ts";
+import { proof } from "./proof.ts";
 
 const warnings = [
   ...["get", "events", "--all-namespaces", "--field-selector", "type=Warning", "--sort-by", ".lastTimestamp"],
@@ -25,5 +26,6 @@ async function printClusters(): Promise<void> {
 }
 
 beforeEach(({ onTestFailed }) => {
-  onTestFailed(printClusters, 60_000);
+  // The clusters of the checkout have nothing to do with a proof.
+  if (proof === undefined) onTestFailed(printClusters, 60_000);
 });

@@ -197,8 +197,8 @@ export async function eventually<T>(what: string, seconds: number, ask: () => Pr
 }
 
 /** Waits until a URL answers with exactly this text. */
-export function answerAt(url: string, text: string): Promise<string> {
-  return eventually(`"${text}" at ${url}`, 60, async () => {
+export function answerAt(url: string, text: string, seconds = 60): Promise<string> {
+  return eventually(`"${text}" at ${url}`, seconds, async () => {
     const answer = await (await fetch(url, { signal: AbortSignal.timeout(5000) })).text();
     if (answer !== text) throw new Error(`it answers "${answer}"`);
     return answer;

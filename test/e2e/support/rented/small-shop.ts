@@ -1,4 +1,5 @@
 import { parse } from "yaml";
+import { shellQuote } from "../../../../src/plan/util/index.ts";
 import { file, storeKey } from "./internet.ts";
 import { RentedServer } from "./servers.ts";
 import { packageArchive } from "../../../support/package-archive.ts";
@@ -99,7 +100,7 @@ export class SmallShop extends ServerOwner {
   async install(archive?: string): Promise<void> {
     this.writeApp();
     await this.shell(`npm install --prefix ../driver pg@8.23.1 && mv ../driver/node_modules app/vendor
-git init --quiet && npm install -D ${archive ?? (await packageArchive())}`);
+git init --quiet && npm install -D ${shellQuote(archive ?? (await packageArchive()))}`);
   }
 
   writeApp(): void {
