@@ -170,6 +170,17 @@ if (proof !== undefined) {
   test("Pulumi's next preview is empty, after the move to its backend and after a changed host step", async () => {
     const preview = "pulumi preview --stack prod --expect-no-changes";
     shop.env = { ...shop.env, ...variables };
+    // Pulumi keeps its secrets in the stack file, and the refusal has a command for each.
+    const refusal = await shop.shown(`pulumi stack init prod\n! ${up} --engine cli`);
+    const sources: Record<string, string> = {
+      POSTGRES_PASSWORD: "DB_PASSWORD",
+      admin: "PASSWORD",
+      password: "BACKUP_PASSWORD",
+    };
+    const commands = [...refusal.matchAll(/pulumi config set .*\.(\w+)' .*/g)].map(
+      ([command, name = ""]) => `printenv ${sources[name] ?? name} | ${command}`,
+    );
+    await shop.shown(["set -a; . ./.env", ...commands].join("\n"));
     await shop.shown(`${up} --engine cli\n${preview}`);
     shop.edit({ "controlPlane/kubelet/containerLogMaxFiles": 4 });
     await shop.shown(`pulumi up --stack prod --yes --skip-preview\n${preview}`);

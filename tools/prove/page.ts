@@ -47,7 +47,10 @@ function table(titles: readonly string[], rows: readonly (readonly string[])[]):
 }
 
 function imageRows(containers: readonly ObservedContainer[]): string[][] {
-  const byImage = Map.groupBy(containers, ({ image, digest = "not pulled" }) => `${publicName(image)}\n${digest}`);
+  // A pod may have been sampled only before its image was pulled.
+  const pulled = new Set(containers.flatMap(({ image, digest }) => (digest === undefined ? [] : image)));
+  const shown = containers.filter(({ image, digest }) => digest !== undefined || !pulled.has(image));
+  const byImage = Map.groupBy(shown, ({ image, digest = "not seen" }) => `${publicName(image)}\n${digest}`);
   return [...byImage.keys()].sort().map((key) => {
     const peakBytes = Math.max(...(byImage.get(key) ?? []).map((container) => container.peakBytes ?? 0));
     return [...key.split("\n"), peakBytes === 0 ? "" : String(Math.ceil(peakBytes / 2 ** 20))];

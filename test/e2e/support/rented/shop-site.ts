@@ -66,6 +66,8 @@ class ProofShop extends SmallShop {
     super("shop", proof.directory);
     this.#proof = proof;
     this.env = withoutLogin(proof);
+    // Otherwise npm would install into any project above the temporary directory.
+    this.write({ "package.json": '{ "name": "shop", "private": true }\n' });
   }
 
   override typed(lines: string): Promise<string> {
