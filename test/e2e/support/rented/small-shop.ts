@@ -56,7 +56,11 @@ const server = require("http").createServer((request, response) =>
 );
 server.keepAliveTimeout = 120000;
 server.listen(8080, () => console.log("the shop is open"));
-process.on("SIGTERM", () => server.close(() => process.exit()));
+process.on("SIGTERM", () => {
+  server.close(() => process.exit());
+  // A connection that is busy now would stay open until its keep-alive timeout.
+  setInterval(() => server.closeIdleConnections(), 500);
+});
 `;
 
 const files = {
