@@ -31,8 +31,7 @@ export const maintainerCommands = {
   },
   prove: {
     group: "maintainers",
-    summary:
-      "run CI's stories on a cluster or a new server of yours, with the published images and the installed Pulumi",
+    summary: "run CI's stories on your own cluster or new server, with the published images and the installed Pulumi",
     options: ["context", "registry", "host", "domain", "bucket", "config-file", "out", "yes"],
     meanings: {
       context: { help: "the kubeconfig context of a cluster, from which the stack is removed again" },

@@ -59,7 +59,7 @@ test("the page has each image's digest and peak memory, and no name of a node or
 
 test.each([
   ["restarted", { restartCount: 1 }, /apps\/web +\| 1 +\| no/],
-  ["was killed for memory", { state: { terminated: { reason: "OOMKilled" } } }, /apps\/web +\| 0 +\| yes/],
+  ["was OOMKilled", { state: { terminated: { reason: "OOMKilled" } } }, /apps\/web +\| 0 +\| yes/],
 ])("a container that %s fails the proof, even if its pod is gone", async (_, status, row) => {
   const page = await pageAfter({ MiB: 30 }, { status, MiB: 30 });
   expect(page).toContain("a context: FAILED");

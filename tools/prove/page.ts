@@ -22,7 +22,7 @@ const hasFailed = ({ restarts, wasOutOfMemory }: ObservedContainer): boolean => 
 export function containerCheck(containers: readonly ObservedContainer[]): Phase {
   const isSound = containers.length > 0 && !containers.some(hasFailed);
   return {
-    title: `none of ${containers.length} containers restarted, or was killed for memory`,
+    title: `none of ${containers.length} containers restarted, or was OOMKilled`,
     result: isSound ? "passed" : "FAILED",
   };
 }

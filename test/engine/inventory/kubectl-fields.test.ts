@@ -59,7 +59,7 @@ test("lists them during a rollout, in which a controller has written the object 
   let version = 1;
   const kubectl = fakeClient(({ verb, body }) => {
     if (verb === "get") return ok({ ...live, metadata: { ...live.metadata, resourceVersion: String(version) } });
-    const sent = body as KubeObject;
+    const sent = body;
     return sent.metadata["resourceVersion"] === String(version) ? ok(sent) : refuse("Conflict");
   });
   using _reading = shareReads();
