@@ -2,7 +2,6 @@ import { randomUUID } from "node:crypto";
 import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { readOptions } from "../../src/cli/options/options.ts";
 import { toolPath } from "../../src/local/tools.ts";
 import { attempt, shellQuote } from "../../src/plan/util/index.ts";
@@ -19,6 +18,7 @@ import {
   proofVariable,
   withFileBackend,
 } from "../../test/e2e/support/proof.ts";
+import { repeatDuring } from "../../test/e2e/support/repeat-during.ts";
 import { maintainerCommands } from "../command-table.ts";
 import { type Report, runProject } from "../run-project.ts";
 import { Observer } from "./observer.ts";
@@ -43,7 +43,11 @@ export async function main(argv: string[]): Promise<number> {
     const namespaces = proof.host === undefined ? Object.values(proofNamespaces) : undefined;
     const observer = new Observer((args) => proofKubectl(proof, args), namespaces);
     isRemoved = false;
-    const story = await observing(observer, () => runStory(proof));
+    const story = await repeatDuring(
+      () => runStory(proof),
+      sampleMilliseconds,
+      () => observer.sample(),
+    );
     const phases = [...story, containerCheck(observer.containers)];
     if (proof.host === undefined) {
       isRemoved = await removeStack(proof);
@@ -76,20 +80,6 @@ async function readVersions(): Promise<Record<string, string>> {
     Pulumi: await firstLine(findPulumi() ?? "pulumi", "version"),
     Docker: await firstLine(await toolPath("docker"), "--version"),
   };
-}
-
-async function observing<T>(observer: Observer, work: () => Promise<T>): Promise<T> {
-  const ended = new AbortController();
-  const sampling = (async (): Promise<void> => {
-    while (!ended.signal.aborted) {
-      await sleep(sampleMilliseconds, undefined, { signal: ended.signal }).catch(() => undefined);
-      await observer.sample();
-    }
-  })();
-  return work().finally(() => {
-    ended.abort();
-    return sampling;
-  });
 }
 
 /** @returns a phase for each test of the story, and one more if the story has failed outside of them */

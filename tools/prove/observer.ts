@@ -2,7 +2,7 @@ import { listOf, mapOf, valueAt } from "../../src/plan/util/index.ts";
 
 /** What was seen of one container of one pod. */
 export interface ObservedContainer {
-  /** `namespace/pod/container` */
+  /** `namespace/container`, without the pod, as the name of a static pod ends with that of its node. */
   readonly name: string;
   readonly image: string;
   readonly digest: string | undefined;
@@ -69,7 +69,7 @@ export class Observer {
       const reasons = ["state", "lastState"].map((state) => textAt(status, state, "terminated", "reason"));
       const spec = specs.find((each) => textAt(each, "name") === container);
       this.#containers.set(key, {
-        name: [textAt(pod, "metadata", "namespace"), textAt(pod, "metadata", "name"), container].join("/"),
+        name: `${textAt(pod, "metadata", "namespace")}/${container}`,
         image: textAt(spec, "image"),
         digest: /sha256:\w+/.exec(textAt(status, "imageID"))?.[0] ?? earlier?.digest,
         restarts: Math.max(earlier?.restarts ?? 0, Number(textAt(status, "restartCount"))),

@@ -60,11 +60,9 @@ function imageRows(containers: readonly ObservedContainer[]): string[][] {
 /** A page in Markdown that can be published. It has no output of a command, and no name of a node, context or private registry. */
 export function proofPage(findings: Findings, date: Date): string {
   const { target, versions, phases, containers, untested = [] } = findings;
-  const failed = containers.filter(hasFailed).map(({ name, restarts, wasOutOfMemory }) => {
-    // The name of a static pod ends with that of its node.
-    const [namespace, , container] = name.split("/");
-    return [`${namespace}/${container}`, String(restarts), wasOutOfMemory ? "yes" : "no"];
-  });
+  const failed = containers
+    .filter(hasFailed)
+    .map(({ name, restarts, wasOutOfMemory }) => [name, String(restarts), wasOutOfMemory ? "yes" : "no"]);
   const steps = phases.map(({ title, result, seconds }) => [title, result, seconds?.toFixed(0) ?? ""]);
   return [
     `# quorum on ${target}: ${hasPassed(findings) ? "passed" : "FAILED"}, ${date.toISOString().slice(0, 10)}`,

@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
-import { setTimeout as sleep } from "node:timers/promises";
 import { parse } from "yaml";
 import { existingHosts, stopHost } from "../../../../src/local/hosts.ts";
 import { shellQuote, valueAt } from "../../../../src/plan/util/index.ts";
 import { toolPath } from "../../../../src/local/tools.ts";
 import { type Proof, withoutLogin, withProofKeys } from "../proof.ts";
 import { readStart, succeed } from "../quorum.ts";
+import { repeatDuring } from "../repeat-during.ts";
 import { failedVisits } from "./from-router.ts";
 import { Internet } from "./internet.ts";
 import { fromGuide, SmallShop, smallServer } from "./small-shop.ts";
@@ -122,13 +122,10 @@ export function givenSite(proof: Proof): ShopSite {
   const { host: login = "", domain = "shop.example.com" } = proof;
   const shop = new ProofShop(proof);
   const visitDuring = async (work: () => Promise<unknown>): Promise<string[]> => {
-    const [failed, ended] = [[] as string[], new AbortController()];
-    const visiting = (async () => {
-      for (; !ended.signal.aborted; await sleep(400))
-        await shop.curl(`https://${domain}`).catch((error: Error) => failed.push(error.message));
-    })();
-    await work().finally(() => ended.abort());
-    await visiting;
+    const failed: string[] = [];
+    await repeatDuring(work, 400, () =>
+      shop.curl(`https://${domain}`).catch((error: Error) => failed.push(error.message)),
+    );
     return failed;
   };
   return { shop, domain, login, start: () => shop.install(), stop: () => Promise.resolve(), failedVisits: visitDuring };
