@@ -14,6 +14,7 @@ test.each([
   ["--host a --registry r.example.com", "it is for --context"],
   ["--host a --domain web=shop.example.com", "it must be one name"],
   ["--host a --bucket https://id:key@s3.example.com/b", /^--bucket must be the URL of an S3 bucket without a key/],
+  ["--context a --bucket https://id:key@s3.example.com/b", /^--bucket must be the URL/],
   ["--host a --bucket https://s3.example.com/b", "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"],
 ])("prove %s is refused", (line, message) => {
   const options = readOptions("prove", line.match(/\S+/g) ?? [], maintainerCommands.prove);

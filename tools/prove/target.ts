@@ -20,15 +20,15 @@ export function readTarget(options: Options, env = process.env): Omit<Proof, "di
     throw new Error(
       "prove needs one target; name a cluster with --context NAME, or a new server with --host USER@HOST",
     );
+  // The value is not quoted, as a wrong one may contain a key.
+  if (bucket !== undefined && !/^https?:\/\/[\w.:-]+\/[\w./-]+$/.test(bucket))
+    throw new Error("--bucket must be the URL of an S3 bucket without a key, such as https://s3.example.com/BUCKET");
   const misplaced = context === undefined ? { registry } : { domain, bucket };
   const [name, value] = Object.entries(misplaced).find(([, given]) => given !== undefined) ?? [];
   if (name !== undefined)
     throw new Error(`--${name} is "${value}", but it is for --${host === undefined ? "host" : "context"}; remove it`);
   if (domains.length > 1 || parseDomains(domains).some(({ hostname }) => hostname !== domain))
     throw new Error(`--domain is "${domains.join(", ")}", but it must be one name, such as shop.example.com`);
-  // The value is not quoted, as a wrong one may contain a key.
-  if (bucket !== undefined && !/^https?:\/\/[\w.:-]+\/[\w./-]+$/.test(bucket))
-    throw new Error("--bucket must be the URL of an S3 bucket without a key, such as https://s3.example.com/BUCKET");
   const unset = bucket === undefined ? [] : bucketKeys.filter((key) => !env[key]);
   if (unset.length > 0) throw new Error(`--bucket needs the bucket's key; set ${list(unset)}`);
   return { context, registry, host, domain, bucket, keys: configFile === undefined ? {} : readKeys(configFile) };
