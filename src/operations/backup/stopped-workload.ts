@@ -15,7 +15,7 @@ import {
 import { StartDeadline } from "../../engine/diagnosis/start-deadline.ts";
 import { findHomeName } from "../../engine/inventory/find-home.ts";
 import { Lease } from "../../engine/inventory/lease.ts";
-import { withoutKeys } from "../../plan/util/index.ts";
+import { count, withoutKeys } from "../../plan/util/index.ts";
 import {
   replicasAnnotation,
   unfinishedAnnotation,
@@ -160,7 +160,7 @@ export async function startWorkload(run: WorkloadRun, workload: StoppedWorkload,
       );
     await pause(500);
   }
-  printLine(`started ${replicas} pods of ${kind} ${name}`);
+  printLine(`started ${count(replicas, "pod")} of ${kind} ${name}`);
 }
 
 /** The deadline for pods of a run's namespace to start. */

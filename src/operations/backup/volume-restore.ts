@@ -3,6 +3,7 @@ import { mayBeIncomplete } from "../../plan/workloads/index.ts";
 import { managedLabels } from "../../../components/platform/managed-labels.ts";
 import { specOf, hasEnded } from "../../engine/kubernetes/live-fields.ts";
 import { type BackupRun, cronJobOf, nameOf, runTask, sourcesOf, volumeOf, waitOptionsOf } from "./volume-backups.ts";
+import { count } from "../../plan/util/index.ts";
 import { printLine } from "../../system/output.ts";
 import { pause } from "../../system/process.ts";
 import { getMany, getOne } from "../../engine/kubernetes/read-objects.ts";
@@ -171,7 +172,7 @@ async function describe(
     lines.push(
       workload.unfinished !== undefined
         ? `  ${workload.kind} ${namespace}/${workload.name} is stopped by an incomplete restore`
-        : `  stop ${workload.kind} ${namespace}/${workload.name}: ${workload.replicas} pods, the service is down during the restore`,
+        : `  stop ${workload.kind} ${namespace}/${workload.name}: ${count(workload.replicas, "pod")}, the service is down during the restore`,
     );
   for (const each of backups) {
     const claim = request.into ?? each.claim;
@@ -195,7 +196,8 @@ async function describe(
         : "  restore generated Secrets that were lost since this stack's backup, and restart the pods that use them",
     );
   const pods = workloads.reduce((sum, { replicas }) => sum + replicas, 0);
-  if (workloads.length > 0) lines.push(`  start ${pods} pods again and wait for them`);
+  if (workloads.length > 0)
+    lines.push(`  start ${count(pods, "pod")} again and wait for ${pods === 1 ? "it" : "them"}`);
   return lines;
 }
 

@@ -1,4 +1,4 @@
-import { InputError, mapOf, mapValues, withoutKeys } from "../../plan/util/index.ts";
+import { count, InputError, mapOf, mapValues, withoutKeys } from "../../plan/util/index.ts";
 import { readWholeReleases } from "../records/release-store.ts";
 import { hasServed, type Sections } from "../records/release.ts";
 import { openStackCluster } from "../stack/open-cluster.ts";
@@ -28,6 +28,6 @@ export async function checkReplicas(run: Run, name: string, replicas: number): P
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     const problems = error.problems.map((problem) => ({ ...problem, place: `scale ${name} ${replicas}` }));
-    throw new InputError(`nothing was changed, as the stack with ${replicas} pods of ${name}`, problems);
+    throw new InputError(`nothing was changed, as the stack with ${count(replicas, "pod")} of ${name}`, problems);
   }
 }

@@ -82,7 +82,7 @@ test("backup run names each claim that is done", async () => {
 
 test("a restore announces the stop of a StatefulSet, and makes its missing claim", async () => {
   await deployed();
-  expect(await run("backup restore shop/data")).toMatch(/stop statefulset apps\/shop: 1 pods[^]*run it with --yes/);
+  expect(await run("backup restore shop/data")).toMatch(/stop statefulset apps\/shop: 1 pod,[^]*run it with --yes/);
   expect(await run("backup restore shop/data --yes")).toMatch(/^made claim data-shop-0$[^]*^shop\/data\/0: restored$/m);
 });
 
@@ -102,7 +102,7 @@ test("after an interrupted restore, only that of the same volume starts the serv
     `deployment store stays stopped, as claim store-data may be incomplete; to finish it, run npx quorum ${finishing}`,
   );
   expect(await run("backup restore store/data --overwrite --yes")).toMatch(
-    /deployment apps\/store is stopped by an incomplete restore[^]*started 1 pods of deployment store/,
+    /deployment apps\/store is stopped by an incomplete restore[^]*started 1 pod of deployment store/,
   );
 });
 

@@ -80,6 +80,6 @@ it("a restore that outlasts its command says that the database waits, and the sa
   );
   await kubectl(["wait", "job/restore-db-data", "-n", shop.stack.apps, "--for=condition=Complete", "--timeout=180s"]);
   expect((await shop.try("status")).stdout).toContain("has its data back, but waits to be started");
-  expect(await shop.run(...restore)).toMatch(/was restored by the previous run[^]*started 1 pods/);
+  expect(await shop.run(...restore)).toMatch(/was restored by the previous run[^]*started 1 pod /);
   expect(await content()).toBe(before);
 });
