@@ -5,18 +5,21 @@ import { parse } from "yaml";
 import { parseConfig } from "../../src/config/parse.ts";
 import { defaultsOf } from "../../src/config/schema/editions.ts";
 
-const read = (edition: number) => parse(readFileSync(join(import.meta.dirname, `edition-${edition}.yaml`), "utf8"));
-const [fourth, added] = [read(4), read(5)];
-const fifth = {
-  stack: { ...fourth.stack, ...added.stack, services: { ...fourth.stack.services, ...added.stack.services } },
-  filled: { ...fourth.filled, ...added.filled },
-  behavior: { ...fourth.behavior, ...added.behavior },
-};
+/** Each file after the first has only what its edition adds. */
+function frozenIn(edition: number): Record<"stack" | "filled" | "behavior", Record<string, object>> {
+  const added = parse(readFileSync(join(import.meta.dirname, `edition-${edition}.yaml`), "utf8"));
+  if (edition === 4) return added;
+  const { stack, filled, behavior } = frozenIn(edition - 1);
+  return {
+    stack: { ...stack, ...added.stack, services: { ...stack["services"], ...added.stack.services } },
+    filled: { ...filled, ...added.filled },
+    behavior: { ...behavior, ...added.behavior },
+  };
+}
 
-describe.each([
-  [4, fourth],
-  [5, fifth],
-])("edition %i", (edition, frozen) => {
+describe.each([4, 5, 6])("edition %i", (edition) => {
+  const frozen = frozenIn(edition);
+
   it("fills in the defaults that it was released with", () => {
     expect(parseConfig(frozen.stack)).toMatchObject(frozen.filled);
   });
