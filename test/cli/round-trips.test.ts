@@ -63,7 +63,7 @@ test.each([1, 10])(
     const [unchanged, status] = [await run("up", services), await run("status", services)];
     expect(unchanged.text).toContain("nothing to change");
     for (const each of [first, unchanged, status]) expect(each).toMatchObject({ started: "login\n", connections: 1 });
-    expect(unchanged.trips, unchanged.trips.join("\n")).toHaveLength(11);
+    expect(unchanged.trips, unchanged.trips.join("\n")).toHaveLength(9);
     expect(status.trips, status.trips.join("\n")).toHaveLength(4);
   },
 );
@@ -72,8 +72,8 @@ test("a changed variable and its rollback have few round trips", async () => {
   const { cluster, run } = await farCluster();
   await run("up", 1);
   for (const [line, count] of [
-    ["up", 28],
-    ["rollback", 29],
+    ["up", 26],
+    ["rollback", 27],
   ] as const) {
     cluster.settle();
     const { trips } = await run(line, 1, "2");
@@ -89,5 +89,5 @@ test("a new secret has few round trips", async () => {
   cluster.settle();
   const { trips, text } = await run("secret set --env-file .env", 1, "2", more);
   expect(text).toContain("the pods run with the new value");
-  expect(trips, trips.map((trip) => trip.slice(0, 4).join()).join("\n")).toHaveLength(31);
+  expect(trips, trips.map((trip) => trip.slice(0, 4).join()).join("\n")).toHaveLength(30);
 });

@@ -23,14 +23,14 @@ import { controlPlaneIn, readUncheckedFiles } from "../running/unchecked-files.t
 const fewServices = 5;
 /** The longest wait for one answer of the API server or of a node. */
 const requestSeconds = 10;
-/** With --watch, alerts are read this often, as each reading takes a process. */
+/** With --watch, alerts are read this often, as each reading takes a connection. */
 const alertMilliseconds = 30_000;
 
 type Releases = Pick<StatusReport, "release" | "serving" | "currentRun">;
 
 interface Reading {
   readonly table: StatusTable;
-  /** Runs the slow checks. They start processes, which would take the CPUs from the reads of the table. */
+  /** Runs the slow checks. They start processes in pods, which would take a small server's CPUs from the reads of the table. */
   readonly complete: () => Promise<StatusReport>;
 }
 
@@ -65,16 +65,12 @@ export async function status(argv: string[]): Promise<number> {
     const lines = await appliedMigrationLines(kubectl, readableReleases(stored), serving.number);
     return lines.length === 0 ? [] : [lines.join("\n")];
   };
-  let alerts = { lines: [] as string[], until: 0 };
-  const readAlerts = async (): Promise<string[]> => {
-    if (!isNamed && performance.now() > alerts.until)
-      alerts = {
-        lines: await dueAlerts(kubectl, prometheus, options.stack),
-        until: performance.now() + alertMilliseconds,
-      };
-    return alerts.lines;
-  };
+  let alerts = { lines: Promise.resolve<string[]>([]), until: 0 };
   const read = async (): Promise<Reading> => {
+    if (!isNamed && performance.now() > alerts.until) {
+      alerts = { lines: dueAlerts(kubectl, prometheus, options.stack), until: performance.now() + alertMilliseconds };
+      alerts.lines.catch(() => undefined);
+    }
     const [release, currentRun, app] = await Promise.all([
       readReleases(),
       readCurrentRun(kubectl, id),
@@ -89,7 +85,7 @@ export async function status(argv: string[]): Promise<number> {
   };
   const complete = async (app: AppStatus, nodeLines: readonly string[], releases: Releases): Promise<StatusReport> => {
     const [alertLines, migrations, { workloads, nodeWarnings }, metrics, watched, current] = await Promise.all([
-      readAlerts(),
+      alerts.lines,
       readApplied(releases),
       app.checkPods(),
       only && prometheus && metricsOf(kubectl, prometheus, only),

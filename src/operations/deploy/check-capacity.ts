@@ -77,13 +77,18 @@ async function comparerOf(stack: Stack, source: SizeSource): Promise<Comparer | 
   const config = stack.config();
   const { controlPlane, monitoring, mesh } = config;
   const isOwner = tenantLogin(controlPlane) === undefined;
-  const rooms = await (isOwner ? ownRooms(stack, source) : tenantRooms(stack));
+  const rooms = await readRooms(stack, source);
   if (rooms === undefined) return undefined;
   const optional = optionalParts.filter((part) => monitoring[part].enabled).map((part) => `quorum:monitoring.${part}`);
   return (desired) => {
     const objects = desired.map(({ object }) => object);
     return compareCapacity(stackRequests(objects, mesh, isOwner), rooms, optional);
   };
+}
+
+/** The room that each host has for the stack; undefined if that is unknown. */
+export async function readRooms(stack: Stack, source: SizeSource): Promise<HostRoom[] | undefined> {
+  return tenantLogin(stack.config().controlPlane) === undefined ? ownRooms(stack, source) : tenantRooms(stack);
 }
 
 async function ownRooms(stack: Stack, source: SizeSource): Promise<HostRoom[] | undefined> {

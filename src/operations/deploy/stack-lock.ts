@@ -80,9 +80,9 @@ export class StackLock implements AsyncDisposable {
     if (this.#lease !== undefined) this.#lease.holder = { ...this.#lease.holder, phase };
   }
 
-  /** Sends the requests of `awaitTurn` ahead, so that they share a round trip with others. */
-  static readAhead(run: Run): void {
-    void look(run).catch(() => undefined);
+  /** Sends the requests of `awaitTurn`. */
+  static async readAhead(run: Run): Promise<void> {
+    await look(run);
   }
 
   /**

@@ -50,7 +50,7 @@ async function chooseFor(run: Run): Promise<StackEngine> {
   const { options, stack } = run;
   let isUnchecked = false;
   const readRecord = async (): Promise<EngineRecord> => {
-    const record = await withCluster(run, (kubectl) => readEngineRecord(kubectl, claimFor(run))).catch(ignoreOutage);
+    const record = await readStackEngine(run).catch(ignoreOutage);
     isUnchecked = record === undefined && options.engine === undefined;
     return record ?? { engine: undefined, isNew: lacksKubeconfig(run) };
   };
@@ -58,6 +58,11 @@ async function chooseFor(run: Run): Promise<StackEngine> {
   const names = { project, stack: stack.name, fullName: options.fullStack };
   const choice = await chooseEngine({ ...names, requested: options.engine, workspace, readRecord });
   return { ...choice, isUnchecked };
+}
+
+/** What the cluster shows of the stack's engine; undefined without a kubeconfig. */
+export function readStackEngine(run: Run): Promise<EngineRecord | undefined> {
+  return withCluster(run, (kubectl) => readEngineRecord(kubectl, claimFor(run)));
 }
 
 /** Whether Pulumi's engine writes the objects: under its own command, or once `selectEngine` has chosen its CLI. */
@@ -133,7 +138,7 @@ export async function forgetPulumiStack(run: Run): Promise<void> {
 /** For an engine that was chosen while the cluster could not be read. @throws if the cluster now shows that the other one has the stack */
 export async function refuseOtherEngine(run: Run): Promise<void> {
   if (run.engine?.isUnchecked !== true) return;
-  const record = await withCluster(run, (kubectl) => readEngineRecord(kubectl, claimFor(run)));
+  const record = await readStackEngine(run);
   if (record?.engine === undefined || record.engine === run.engine.engine) return;
   if (record.engine === "cli") throw missingState(run.stack.name, record.backend);
   throw new Error(

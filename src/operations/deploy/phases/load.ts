@@ -18,9 +18,10 @@ import { refuseLockout, regainApiAccess } from "../api-access.ts";
 import { checkHandover, checkHosts, printHostDifferences, verifySignatures } from "../check-stack.ts";
 import { type Deployment, type DeployRun, isNewApp, type LoadedRun, type Step } from "../deployment.ts";
 import { ensureOwner, fillLocalRegistry, selectEngine } from "../open-stack.ts";
+import { readAhead } from "../read-ahead.ts";
 import { resolveApp } from "../resolve-app.ts";
 import { inSequence, sideBySide } from "../run-steps.ts";
-import { StackLock } from "../stack-lock.ts";
+import type { StackLock } from "../stack-lock.ts";
 import { refuseOvertaken } from "../stack-records.ts";
 import { skipUnchangedHosts } from "../unchanged-hosts.ts";
 
@@ -79,8 +80,8 @@ async function open(given: DeployRun, deployment: Deployment): Promise<DeployRun
   const run = await inSequence({ ...given, storedReleases: undefined }, deployment, [
     ...(isNewApp(app) ? [pinTags] : []),
     chooseCluster,
+    readAhead,
   ]);
-  StackLock.readAhead(run);
   return inSequence(run, deployment, [
     requireDeployAccess,
     // A stack without an owner has no release.
