@@ -49,46 +49,54 @@ describe("renewal", () => {
     const steps = shown(renewOperation(planControlPlane(settings())));
     expect(steps[0]).toMatch(/^a: renews certificates and kubeconfigs/);
   });
-
-  it("restarts etcd before the API server that reads it, and waits for each", () => {
-    const { script } = renewOperation(plan).steps[3]!;
-    const order = [
-      "kubeadm certs renew all",
-      "restart etcd",
-      "wait_for 300 well",
-      "restart kube-apiserver",
-      "wait_for 300 ready",
-    ];
-    const places = order.map((text) => script.indexOf(text));
-    expect(places.every((place) => place > 0)).toBe(true);
-    expect([...places].sort((a, b) => a - b)).toEqual(places);
-  });
 });
 
 describe("renewal on a host", () => {
   let host: FakeHost;
   // Waiting longer would not help in this test.
   const script = renewOperation(plan).steps[3]!.script.replaceAll(/wait_for \d+ /g, "wait_for 3 ");
-  const manifest = "etc/kubernetes/manifests/etcd.yaml";
+  const signals = () => host.calls("ctr -n k8s.io tasks kill").map((call) => call.replace(/.*--signal /, ""));
   beforeEach(() => {
     host = new FakeHost();
-    host.write(manifest, "as it was");
     host.write("etc/kubernetes/quorum/cluster", "test");
+    host.program("timeout", "");
+    for (const pod of ["etcd", "kube-apiserver", "kube-apiserver2", "kube-controller-manager", "kube-scheduler"])
+      host.write(`tasks/${pod}-h0`, "");
+    // Each task has the name of its pod. An API server that has watches outlasts SIGTERM.
+    host.program(
+      "ctr",
+      `cd ${host.root}/tasks
+case "$3 $4" in
+  "containers ls") echo "\${6##*==}" ;;
+  "tasks ls") ls ;;
+  *) [ "$6 $7" = "SIGTERM kube-apiserver-h0" ] || rm $7 ;;
+esac`,
+    );
   });
   afterEach(() => rmSync(host.root, { recursive: true }));
 
-  it("does not restart etcd if another member is down and the quorum would be lost", () => {
+  it("restarts the readers of the certificates, but no etcd that answers, even if another member is down", () => {
     host.program("etcdctl", etcdctl({ voters: [1, 2, 3], answering: [1, 2] }));
-    expect(() => host.run(script)).toThrow(
-      "etcd of h0 is not restarted: another member of its cluster is down, and the quorum would be lost; start that one first",
-    );
-    expect(host.read(manifest)).toBe("as it was");
-    expect(host.calls("systemctl restart")).toHaveLength(1);
+    host.run(script);
+    expect(signals()).toEqual([
+      "SIGTERM kube-apiserver-h0",
+      "SIGKILL kube-apiserver-h0",
+      "SIGTERM kube-controller-manager-h0",
+      "SIGTERM kube-scheduler-h0",
+    ]);
   });
 
   it("restarts an unresponsive member, since its new certificates might fix it", () => {
     host.program("etcdctl", etcdctl({ voters: [1, 2, 3], answering: [] }));
-    expect(() => host.run(script)).toThrow("etcd of h0 does not start with its new certificate");
+    expect(() => host.run(script)).toThrow("etcd of h0 is not healthy with its new certificates");
+    expect(signals()).toEqual(["SIGTERM etcd-h0"]);
+  });
+
+  it("ends nothing that no kubelet would start again", () => {
+    host.program("etcdctl", etcdctl({ voters: [1, 2, 3], answering: [1, 2, 3] }));
+    host.program("systemctl", '[ "$1" != is-active ]');
+    expect(() => host.run(script)).toThrow("kube-apiserver of h0 is not restarted, as no kubelet would start it again");
+    expect(signals()).toEqual([]);
   });
 });
 

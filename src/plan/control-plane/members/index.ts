@@ -15,6 +15,7 @@ export {
   type Operation,
   type OperationOutline,
   type OperationStep,
+  responseTries,
   restarting,
   silentEtcd,
   spareLine,

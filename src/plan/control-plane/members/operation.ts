@@ -84,7 +84,7 @@ export function healthChange(before: EtcdHealth, after: EtcdHealth, during = bef
 export const etcdClientPort = 2379;
 
 /** Attempts, a second apart, before a member counts as down: an election takes a few. */
-const responseTries = 10;
+export const responseTries = 10;
 /** The same for its cluster: members that have just lost or gained a connection need a moment to respond again. */
 const spareTries = 60;
 

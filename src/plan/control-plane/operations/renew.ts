@@ -17,12 +17,13 @@ import { asksForServing, servingLines } from "../hardening/index.ts";
 import {
   etcdClientPort,
   etcdFunctions,
+  generatedMembers,
   memberFunctions,
   type Operation,
+  responseTries,
   restarting,
   secondSetLines,
   servingCertificateLines,
-  spareLine,
   healthOf,
   unchanged,
 } from "../members/index.ts";
@@ -40,6 +41,7 @@ export function renewOperation(
   const holders = [...plan.etcdHosts, ...members].filter(({ name }) => plan.members.includes(name));
   const voters = plan.etcd.filter(({ cluster }) => cluster === "main").length;
   const whole = healthOf(voters, voters);
+  const restartsMembers = ({ name }: PlannedHost): boolean => generatedMembers(plan, name).length > 0;
   return {
     standing: whole,
     title: `new certificates for the control plane of ${plan.clusterName}, one host at a time`,
@@ -59,9 +61,9 @@ export function renewOperation(
       })),
       ...members.map((host) => ({
         host: host.name,
-        what: "renews certificates and kubeconfigs; restarts etcd, API server, controller manager and scheduler, one at a time",
+        what: `renews certificates and kubeconfigs; restarts ${restartsMembers(host) ? "etcd, " : ""}API server, controller manager and scheduler, one at a time`,
         script: renewScript(plan, host),
-        standing: plan.members.includes(host.name) ? restarting(whole) : unchanged(whole),
+        standing: restartsMembers(host) && plan.members.includes(host.name) ? restarting(whole) : unchanged(whole),
       })),
       ...plan.hosts
         .filter((host) => asksForServing(settings, host))
@@ -83,7 +85,10 @@ const isStacked = ({ etcdMode }: ControlPlanePlan) => etcdMode === "stacked";
 
 /** The start of both passes: defines how to restart a static pod, and restores what an interrupted run has moved away. */
 const podRestarts = ({ name, address }: PlannedHost) =>
-  shellText("hosts/pod-restarts.sh", { host: name, address, held: `${hostDirectory}/held`, nodeSeconds });
+  lines(
+    shellText("hosts/container-tasks.sh"),
+    shellText("hosts/pod-restarts.sh", { host: name, address, held: `${hostDirectory}/held`, nodeSeconds }),
+  );
 
 const renewLine = (host: PlannedHost, config: string) =>
   `kubeadm certs renew all --config ${config} >&2 || fail "kubeadm could not renew the certificates of ${host.name}; its output is above"`;
@@ -119,9 +124,9 @@ function renewScript(plan: ControlPlanePlan, host: PlannedHost): string {
     ...kubeletCredentialLines(host, config),
     ...(isStacked(plan)
       ? [
-          spareLine(`etcd of ${host.name}`, `https://127.0.0.1:${etcdClientPort}`),
-          `restart etcd ${etcdClientPort}`,
           `well() { answers https://127.0.0.1:${etcdClientPort}; }`,
+          // etcd reads its certificates for each new connection.
+          `wait_for ${responseTries} well || restart etcd ${etcdClientPort}`,
           `wait_for ${nodeSeconds} well || fail "etcd of ${host.name} is not healthy with its new certificates; check its log on ${host.address}"`,
         ]
       : renewEtcdCertificates(plan, host)),

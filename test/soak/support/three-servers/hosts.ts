@@ -165,10 +165,17 @@ export function operationSteps(step: Step, cluster: Cluster): void {
   step("renew replaces the certificates of every host, and leaves no host step", async () => {
     const serial = "openssl s_client -connect localhost:6443 </dev/null 2>/dev/null | openssl x509 -noout -serial";
     const serials = () => Promise.all(cluster.servers.map((server) => onServer(server, serial)));
-    const [before, app] = [await serials(), await appOf(cluster)];
+    const processes = (name: string) => Promise.all(cluster.servers.map((server) => onServer(server, `pidof ${name}`)));
+    const readers = async () =>
+      (await Promise.all(["kube-apiserver", "kube-controller-manager", "kube-scheduler"].map(processes))).flat();
+    const readySince = () =>
+      cluster.kubectl(`get nodes -o 'jsonpath={..conditions[?(@.type=="Ready")].lastTransitionTime}'`);
+    const kept = () => Promise.all([appOf(cluster), processes("etcd"), readySince()]);
+    const [before, oldReaders, keptBefore] = [await serials(), await readers(), await kept()];
     expect(await cluster.underWrites(() => shop.shown(`${operate} renew`))).toBeLessThan(failoverSeconds);
     expect((await serials()).filter((each) => before.includes(each))).toEqual([]);
-    expect(await appOf(cluster)).toEqual(app);
+    expect((await readers()).filter((pid, index) => pid === oldReaders[index])).toEqual([]);
+    expect(await kept()).toEqual(keptBefore);
     await cluster.expectWhole();
     const { steps } = await shop.json<{ steps: { action: string }[] }>("preview");
     expect(steps).not.toEqual([]);
