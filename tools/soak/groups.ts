@@ -71,10 +71,10 @@ const table = {
   },
   "old-releases": {
     fixture: "dev",
-    except: { "earlier-release": "registry" },
+    except: { "earlier-release": "registry", "shared-server": "registry" },
     needs: { images: ["restic"], tools: ["helm"] },
     buildsAhead: {
-      programs: [...previousRelease, "pebble", "versitygw", "containerd"],
+      programs: [...pulumi, ...previousRelease, "pebble", "versitygw", "containerd"],
       images: ["flannel"],
       imagesOf: "prod",
     },

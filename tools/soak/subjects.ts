@@ -182,6 +182,7 @@ const table: Readonly<Record<string, string>> = {
   "old-releases/first-format": `${compatibility} src/engine/inventory/`,
   "old-releases/fork-to-package": `${compatibility} ${packaging}`,
   "old-releases/server-upgrade": `${compatibility} ${hostSteps}`,
+  "old-releases/shared-server": `${compatibility} ${hostSteps} src/operations/{records,tenants}/`,
   "old-releases/upgrading": `${compatibility} components/{monitoring,platform,workload}/ data/images.yaml src/operations/records/`,
 
   "one-host/air-gap": bundles,

@@ -6,6 +6,8 @@ import { parseDocument } from "yaml";
 import { checkedVariable } from "../../../src/config/runner.ts";
 import { projectRoot } from "../../../src/system/paths.ts";
 import { run } from "../../../src/system/run.ts";
+import { buildPackage } from "../../../tools/package/build-package.ts";
+import { createRelease, planRelease } from "../../../tools/package/release.ts";
 import { answerAt } from "../../e2e/support/quorum.ts";
 import { packageArchive } from "../../support/package-archive.ts";
 import { smallApp, UserRepository } from "../../support/user-repository.ts";
@@ -55,8 +57,10 @@ describe("from Git", () => {
       ["user.email", "test@example.com"],
     ])
       await run("git", ["config", ...setting], { cwd: remote });
-    const released = await run(process.execPath, ["tools/main.ts", "release"], { cwd: remote });
-    const [, version = ""] = /^# (\S+)/.exec(released) ?? [];
+    // `npm run release` would first ask for a pass of every journey.
+    const release = await planRelease(remote);
+    const [{ version }, dist] = [release, join(work, "dist")];
+    await createRelease(remote, release, () => buildPackage(remote, dist, { version }).then(() => dist));
     const user = await repository("tagged", 9497, { "deploy/package.json": "{}" });
     await user.shell(`cd deploy && npm install -D --ignore-scripts git+file://${remote}#v${version}`);
     expect(await user.shell("cd deploy && npx --no -- quorum --version")).toContain(version);

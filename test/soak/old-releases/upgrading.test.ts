@@ -1,10 +1,11 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
 import { parseDocument, stringify } from "yaml";
 import { readRendered } from "../../../src/cli/diff/rendered.ts";
+import type { EngineName } from "../../../src/engine/choose-engine.ts";
 import { ensureImages } from "../../../src/local/local-images.ts";
 import { shellQuote } from "../../../src/plan/util/index.ts";
 import { inTemporaryDirectory } from "../../../src/system/files.ts";
@@ -13,6 +14,7 @@ import { run } from "../../../src/system/run.ts";
 import { ensureOfficialImages } from "../../e2e/support/official-images/build.ts";
 import { inPod } from "../../e2e/support/official-images/in-pod.ts";
 import { OwnStack, type Sections } from "../../e2e/support/own-stack.ts";
+import { RealCli } from "../../e2e/support/real-engine/real-cli.ts";
 import { list, pods } from "../../e2e/support/quorum.ts";
 import { earlierArchive } from "../../support/package-archive.ts";
 import { UserRepository } from "../../support/user-repository.ts";
@@ -96,9 +98,15 @@ it.each(sections)("lists exactly the pod templates that have changed since $rele
   }),
 );
 
+interface Release {
+  readonly commit: string;
+  readonly edition: number;
+  readonly engine: EngineName;
+}
+
 /** A committed project with the package of an earlier commit. `commands` deploy it, and its database then gets rows. */
-async function earlierProject(commit: string, edition: number, services: Sections, commands: string) {
-  const stack = new OwnStack(`upgraded-${edition}`);
+async function earlierProject({ commit, edition, engine }: Release, services: Sections, commands: string) {
+  const stack = new OwnStack(`upgraded-${edition}-${engine}`);
   const file = `Pulumi.${stack.name}.yaml`;
   const db = {
     image: "postgres:15",
@@ -119,10 +127,17 @@ async function earlierProject(commit: string, edition: number, services: Section
     "quorum.mjs": 'import { deploy } from "quorum/stack";\n\nexport default await deploy();\n',
     [file]: stringify({ config }),
   });
+  const cli = engine === "cli" ? new RealCli() : undefined;
   onTestFinished(async () => {
     await project.tryShell("npx --no quorum down --yes");
     project.remove();
+    cli?.stop();
   });
+  if (cli !== undefined) {
+    await cli.start();
+    project.env = { ...cli.env, PULUMI_BACKEND_URL: `file://${dirname(project.directory)}` };
+    await project.shown(`pulumi stack init ${stack.name}`);
+  }
   await ensureOfficialImages(["postgres"], console.log);
   await project.shown(`git init --quiet
   cp ${shellQuote(await earlierArchive(commit))} quorum-earlier.tgz
@@ -164,44 +179,55 @@ async function earlierProject(commit: string, edition: number, services: Section
 }
 
 it(`a project of ${previous} upgrades by the page's commands, moves to edition 4, and keeps every row`, async () => {
-  const project = await earlierProject(previous, 3, {}, "npx quorum up --engine direct");
+  const project = await earlierProject(
+    { commit: previous, edition: 3, engine: "direct" },
+    {},
+    "npx quorum up --engine direct",
+  );
   await project.upgrade();
   await project.moveToNextEdition();
 });
 
-it("a project of c05a0671 upgrades with every row and secret, moves to edition 5, and rolls back to its first release", async () => {
-  await ensureImages(["busybox"], console.log);
-  const web = {
-    image: "busybox",
-    command: ["sh", "-c", "trap exit TERM; httpd -f -p 8080 & wait"],
-    port: 8080,
-    resources: { cpuMillis: 10 },
-    // The upgrade moves TOKEN from the pod's template to a Secret.
-    env: { RELEASE: "first", TOKEN: { secure: "unset" } },
-    secrets: { env: { API_KEY: { secure: "unset" } } },
-  };
-  const { stack, upgrade, moveToNextEdition, keepingData } = await earlierProject(
-    "c05a0671",
-    4,
-    { web },
-    `echo token-of-the-test | npx quorum secret set TOKEN
+it.each<Release>([
+  { commit: "c05a0671", edition: 4, engine: "direct" },
+  { commit: "999bd35e", edition: 5, engine: "direct" },
+  { commit: "999bd35e", edition: 5, engine: "cli" },
+])(
+  "a project of $commit with engine $engine upgrades with every row and secret, moves to the next edition, and rolls back to its first release",
+  async (release) => {
+    await ensureImages(["busybox"], console.log);
+    const web = {
+      image: "busybox",
+      command: ["sh", "-c", "trap exit TERM; httpd -f -p 8080 & wait"],
+      port: 8080,
+      resources: { cpuMillis: 10 },
+      // The upgrade from c05a0671 moves TOKEN from the pod's template to a Secret.
+      env: { RELEASE: "first", TOKEN: { secure: "unset" } },
+      secrets: { env: { API_KEY: { secure: "unset" } } },
+    };
+    const { stack, upgrade, moveToNextEdition, keepingData } = await earlierProject(
+      release,
+      { web },
+      `echo token-of-the-test | npx quorum secret set TOKEN
     echo key-of-the-test | npx quorum secret set API_KEY
-    npx quorum up --engine direct
+    npx quorum up --engine ${release.engine}
     sed -i 's/RELEASE: first/RELEASE: second/' Pulumi.*.yaml
     npx quorum up`,
-  );
-  const expectRelease = async (name: string): Promise<void> => {
-    expect(await inPod(stack, "web", "echo $RELEASE $TOKEN $API_KEY")).toBe(
-      `${name} token-of-the-test key-of-the-test`,
     );
-    expect(JSON.stringify(await list("deployments", stack.apps))).not.toMatch(/(token|key)-of-the-test/);
-  };
+    const expectRelease = async (name: string): Promise<void> => {
+      expect(await inPod(stack, "web", "echo $RELEASE $TOKEN $API_KEY")).toBe(
+        `${name} token-of-the-test key-of-the-test`,
+      );
+      expect(JSON.stringify(await list("deployments", stack.apps))).not.toMatch(/(token|key)-of-the-test/);
+    };
 
-  await upgrade();
-  await expectRelease("second");
-  const running = await pods("web", stack.apps);
-  await moveToNextEdition();
-  expect(await pods("web", stack.apps)).toEqual(running);
-  expect(await keepingData("npx quorum rollback 1")).toContain("rolling back to release 1");
-  await expectRelease("first");
-});
+    await upgrade();
+    await expectRelease("second");
+    if (release.engine === "cli") await keepingData("pulumi preview --expect-no-changes");
+    const running = await pods("web", stack.apps);
+    await moveToNextEdition();
+    expect(await pods("web", stack.apps)).toEqual(running);
+    expect(await keepingData("npx quorum rollback 1")).toContain("rolling back to release 1");
+    await expectRelease("first");
+  },
+);
