@@ -60,7 +60,9 @@ async function metrics(
 ): Promise<{ readonly new: CanaryMetrics; readonly old: CanaryMetrics }> {
   const by = async (source: MetricSource) => {
     const sides = (["new", "old"] as const).map((which) => metricQueries(canary, namespace, source, which));
-    const numbers = await query(sides.flatMap(({ requests, errors, p95Seconds }) => [requests, errors, p95Seconds]));
+    const numbers = await query(
+      sides.flatMap(({ requests, errorPercent, p95Seconds }) => [requests, errorPercent, p95Seconds]),
+    );
     const at = (first: number) => metricsOf(numbers[first], numbers[first + 1], numbers[first + 2]);
     return { new: at(0), old: at(3) };
   };

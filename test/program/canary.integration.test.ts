@@ -16,11 +16,11 @@ const answered = (status: number) => `response_code="200", grpc_response_status=
 describe.skipIf(isMissing(promtool))("a canary whose gRPC calls fail with HTTP status 200", () => {
   it("counts as failing, excluding client errors, and the step is rejected", () => {
     if (canary === undefined) throw new Error("there is no canary");
-    const expected = (which: "new" | "old", errors: number) => {
+    const expected = (which: "new" | "old", errorPercent: number) => {
       const queries = metricQueries(canary, "apps", "istio", which);
       return [
         { expr: queries.requests, eval_time: "10m", exp_samples: [{ labels: "{}", value: 500 }] },
-        { expr: queries.errors, eval_time: "10m", exp_samples: [{ labels: "{}", value: errors }] },
+        { expr: queries.errorPercent, eval_time: "10m", exp_samples: [{ labels: "{}", value: errorPercent }] },
       ];
     };
     const tests = {
@@ -33,10 +33,10 @@ describe.skipIf(isMissing(promtool))("a canary whose gRPC calls fail with HTTP s
         series("v0.1", answered(5), 9),
         series("v0.1", answered(13), 1),
       ],
-      promql_expr_test: [...expected("new", 100), ...expected("old", 5)],
+      promql_expr_test: [...expected("new", 20), ...expected("old", 1)],
     };
     testRules({ evaluation_interval: "1m", tests: [tests] });
-    const found = { new: metricsOf(500, 100, 0.1), old: metricsOf(500, 5, 0.1) };
+    const found = { new: metricsOf(500, 20, 0.1), old: metricsOf(500, 1, 0.1) };
     expect(evaluateCanary(canary, 10, found).allowed).toBe(false);
   });
 });

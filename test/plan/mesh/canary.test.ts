@@ -166,14 +166,14 @@ describe("metrics", () => {
     expect(numberOf(answer("12.5"))).toBe(12.5);
     for (const none of [answer("NaN"), answer("+Inf"), { data: { result: [] } }, {}])
       expect(numberOf(none)).toBeUndefined();
-    expect(metricsOf(200, 3, 0.2)).toEqual({ requests: 200, errorPercent: 1.5, p95Seconds: 0.2 });
+    expect(metricsOf(200, 1.5, 0.2)).toEqual({ requests: 200, errorPercent: 1.5, p95Seconds: 0.2 });
     expect(metricsOf(undefined, undefined, undefined)).toEqual({ requests: 0, errorPercent: 0, p95Seconds: undefined });
   });
 
   it("are queried by version, from Istio's counters or the application's", () => {
     const canary = canaryOf(staged(2));
-    expect(metricQueries(canary, "apps", "app", "new").errors).toBe(
-      'sum(increase(application_api{namespace="apps", service="svcb", version!="", version="v0.2", response=~"5.."}[5m]))',
+    expect(metricQueries(canary, "apps", "app", "new").errorPercent).toBe(
+      '100 * sum(increase(application_api{namespace="apps", service="svcb", version!="", version="v0.2", response=~"5.."}[5m])) / sum(increase(application_api{namespace="apps", service="svcb", version!="", version="v0.2"}[5m]))',
     );
     expect(metricQueries(canary, "apps", "istio", "old").requests).toBe(
       'sum(increase(istio_requests_total{reporter="destination", destination_workload_namespace="apps", destination_app="svcb", destination_version!="v0.2"}[5m]))',

@@ -95,7 +95,8 @@ export type MetricSource = "istio" | "app";
 /** Expressions that give one number each. */
 export interface MetricQueries {
   readonly requests: string;
-  readonly errors: string;
+  /** One expression, as Prometheus would evaluate two at different moments. */
+  readonly errorPercent: string;
   readonly p95Seconds: string;
 }
 
@@ -116,17 +117,19 @@ export function metricQueries(
   if (source === "istio") {
     // The name of the Service would be that of a version, if each has its own.
     const labels = `reporter="destination", destination_workload_namespace="${namespace}", destination_app="${service}", destination_version${compare}"${settings.to}"`;
+    const requests = `sum(increase(istio_requests_total{${labels}}${window}))`;
     return {
-      requests: `sum(increase(istio_requests_total{${labels}}${window}))`,
-      errors: `sum(increase(istio_requests_total{${labels}, response_code=~"5.."}${window}) or increase(istio_requests_total{${labels}, grpc_response_status=~"${grpcFailures.join("|")}"}${window}))`,
+      requests,
+      errorPercent: `100 * sum(increase(istio_requests_total{${labels}, response_code=~"5.."}${window}) or increase(istio_requests_total{${labels}, grpc_response_status=~"${grpcFailures.join("|")}"}${window})) / ${requests}`,
       p95Seconds: `histogram_quantile(0.95, sum by (le) (rate(istio_request_duration_milliseconds_bucket{${labels}}${window}))) / 1000`,
     };
   }
   // Without a version there was none yet.
   const labels = `namespace="${namespace}", service="${service}", version!="", version${compare}"${settings.to}"`;
+  const requests = `sum(increase(application_api{${labels}}${window}))`;
   return {
-    requests: `sum(increase(application_api{${labels}}${window}))`,
-    errors: `sum(increase(application_api{${labels}, response=~"5.."}${window}))`,
+    requests,
+    errorPercent: `100 * sum(increase(application_api{${labels}, response=~"5.."}${window})) / ${requests}`,
     p95Seconds: `histogram_quantile(0.95, sum by (le) (rate(application_api_duration_seconds_bucket{${labels}}${window})))`,
   };
 }
@@ -194,9 +197,8 @@ export function numberOf(response: unknown): number | undefined {
 /** Metrics from the results of `metricQueries`. */
 export function metricsOf(
   requests: number | undefined,
-  errors: number | undefined,
+  errorPercent: number | undefined,
   p95Seconds: number | undefined,
 ): CanaryMetrics {
-  const count = requests ?? 0;
-  return { requests: count, errorPercent: count === 0 ? 0 : ((errors ?? 0) / count) * 100, p95Seconds };
+  return { requests: requests ?? 0, errorPercent: errorPercent ?? 0, p95Seconds };
 }
