@@ -13,16 +13,16 @@ process.on("SIGTERM", () => server.close(() => process.exit()));
 /** A second app, in a repository of its own, whose state is in a Pulumi backend. */
 export class Blog extends Shop {
   readonly cli: RealCli = new RealCli();
+  readonly #state = join(this.directory, "../state");
 
   constructor() {
     super("author", "blog");
-    Object.assign(this.env, this.cli.env, {
-      PULUMI_BACKEND_URL: `file://${ensureDir(join(this.directory, "../state"))}`,
-    });
+    Object.assign(this.env, this.cli.env, { PULUMI_BACKEND_URL: `file://${this.#state}` });
   }
 
   /** Writes the app. It shares the shop's packages, which saves their installation. */
   async createBeside(shop: Shop): Promise<void> {
+    ensureDir(this.#state);
     this.write({
       "compose.yaml": 'services:\n  web:\n    build: app\n    ports: ["8080:8080"]\n',
       ".gitignore": "node_modules\n",

@@ -25,9 +25,9 @@ export function neighborSteps(step: Step, { fixture: { shop, site }, blog }: Sto
 
   step("a plain pulumi up takes another repository's stack prod to HTTPS, without a kubeconfig", async () => {
     await blog.createBeside(shop);
-    await blog.shown(`test -e Pulumi.prod.yaml || ${fromSharing("quorum init")}`);
+    await blog.shown(`test -e Pulumi.prod.yaml || {\n${fromSharing("quorum init")}\nrm .quorum/prod.kubeconfig*\n}`);
     await blog.commit();
-    await blog.shown("rm .quorum/prod.kubeconfig*\npulumi stack select --create prod\npulumi up --yes --skip-preview");
+    await blog.shown("pulumi stack select --create prod\npulumi up --yes --skip-preview");
     expect(await blog.curl("https://blog.example.com")).toBe("blog");
   });
 
