@@ -1,3 +1,4 @@
+import { parseReference } from "../../src/oci/reference.ts";
 import { parseJson, shellQuote } from "../../src/plan/util/index.ts";
 import type { UserRepository } from "../../test/support/user-repository.ts";
 import type { Trial } from "./trials.ts";
@@ -18,7 +19,9 @@ export interface ByHandSettings {
 }
 
 interface Deployment {
-  readonly spec: { readonly template: { readonly spec: { readonly containers: readonly { name: string }[] } } };
+  readonly spec: {
+    readonly template: { readonly spec: { readonly containers: readonly { name: string; image: string }[] } };
+  };
 }
 
 /**
@@ -28,6 +31,7 @@ interface Deployment {
 export async function deployByHand(user: UserRepository, settings: ByHandSettings): Promise<Trial> {
   const { kubectl, context, registry, connect, change } = settings;
   const copies: { name: string; container: string }[] = [];
+  let repository = "";
   for (const original of settings.deployments) {
     const text = await user.typed(`${kubectl} get deployment ${original} -o json`);
     const { spec } = parseJson(text, "the Deployment") as Deployment;
@@ -37,17 +41,20 @@ export async function deployByHand(user: UserRepository, settings: ByHandSetting
     const copy = { metadata: { name }, spec: { ...spec, selector: { matchLabels: labels }, template } };
     const manifest = JSON.stringify({ apiVersion: "apps/v1", kind: "Deployment", ...copy });
     await user.typed(`printf %s ${shellQuote(manifest)} | ${kubectl} apply -f -`);
-    copies.push({ name, container: template.spec.containers[0]?.name ?? "" });
+    const [container] = template.spec.containers;
+    copies.push({ name, container: container?.name ?? "" });
+    // Admission allows only the stack's own images, by their digest.
+    repository = parseReference(container?.image.split("@")[0] ?? "").repository;
   }
   const run = (): Promise<string> => {
-    const image = `by-hand:${Date.now()}`;
-    const [pushed, pulled] = [`${registry.push}/${image}`, `${registry.pull}/${image}`];
+    const image = `${repository}:by-hand-${Date.now()}`;
+    const [pushed, pulled] = [`${registry.push}/${image}`, `${registry.pull}/${image}@$digest`];
     const lines = [
       connect,
       `docker build --quiet --tag ${pushed} ${context}`,
-      `docker push --quiet ${pushed}`,
+      `digest=$(docker push ${pushed} | grep -oP 'digest: \\K\\S+')`,
       ...copies.map(({ name, container }) => `${kubectl} set image deployment/${name} ${container}=${pulled}`),
-      ...copies.map(({ name }) => `${kubectl} rollout status --timeout 5m deployment/${name}`),
+      ...copies.map(({ name }) => `${kubectl} rollout status --timeout 2m deployment/${name}`),
     ];
     return user.typed(lines.join("\n"));
   };

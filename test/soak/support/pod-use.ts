@@ -52,7 +52,9 @@ export async function podUse(owner: ServerOwner, seconds: number): Promise<PodUs
   const after = await summary();
   return items.map((pod) => {
     const { name, namespace } = pod.metadata;
-    const [first, last] = [before, after].map((pods) => pods.find(({ podRef }) => podRef.name === name));
+    const [first, last] = [before, after].map((pods) =>
+      pods.find(({ podRef }) => podRef.name === name && podRef.namespace === namespace),
+    );
     if (first === undefined || last === undefined) throw new Error(`the kubelet has no figures of ${name}`);
     const milliseconds = Date.parse(last.cpu.time) - Date.parse(first.cpu.time);
     return {
