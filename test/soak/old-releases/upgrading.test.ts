@@ -171,7 +171,8 @@ async function earlierProject({ commit, edition, engine }: Release, services: Se
       keepingData(`(cd ${shellQuote(packageRoot)} && npm run install-in ${shellQuote(project.directory)})\n${upgrade}`),
     moveToNextEdition: () => {
       const next = `quorum:edition: ${edition + 1}`;
-      project.write({ [file]: project.read(file).replace(`quorum:edition: ${edition}`, next) });
+      // Pulumi puts the number in quotes.
+      project.write({ [file]: project.read(file).replace(/quorum:edition: .*/, next) });
       expect(project.read(file)).toContain(next);
       return keepingData(changeEdition);
     },
