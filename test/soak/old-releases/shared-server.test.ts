@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { parse } from "yaml";
 import { RealCli } from "../../e2e/support/real-engine/real-cli.ts";
 import { Internet } from "../../e2e/support/rented/internet.ts";
@@ -32,7 +32,8 @@ describe.each(["direct", "cli"])(`a server that ${release} shares with a tenant,
       })),
     );
   const expectPages = async (text: string) => {
-    for (const site of Object.values(sites)) await expect.poll(() => shop.curl(site), patiently).toBe(text);
+    for (const site of Object.values(sites))
+      await vi.waitFor(async () => expect(await shop.curl(site)).toBe(text), patiently);
   };
 
   stopAtFirstFailure();
