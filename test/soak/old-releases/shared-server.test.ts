@@ -35,6 +35,13 @@ describe.each(["direct", "cli"])(`a server that ${release} shares with a tenant,
     for (const site of Object.values(sites))
       await vi.waitFor(async () => expect(await shop.curl(site)).toBe(text), patiently);
   };
+  /** That release's own `up` does not merge the files of a stack that extends another, if Pulumi has it. */
+  const deployWithRelease = (stack: string) =>
+    shop.shown(
+      engine === "cli" && stack === "staging"
+        ? "pulumi up --yes --stack staging"
+        : `npx quorum up --stack ${stack} --engine ${engine}`,
+    );
 
   stopAtFirstFailure();
   afterAll(async () => {
@@ -63,16 +70,17 @@ describe.each(["direct", "cli"])(`a server that ${release} shares with a tenant,
         await shop.typed(`echo ${value} | npx quorum secret set ${key} --stack prod`);
       await shop.commit();
     }
-    await shop.shown(`npx quorum up --stack prod --engine ${engine}`);
+    await deployWithRelease("prod");
     await shop.shown(fromSharing("new staging"));
     if (engine === "cli") await shop.shown("pulumi stack init staging");
     shop.write({ "../staging.env": stagingSecrets });
+    await shop.shown("npx quorum secret set --env-file ../staging.env --stack staging");
     await shop.commit();
-    await shop.shown(fromSharing("staging.env"));
+    await deployWithRelease("staging");
     await expectPages("first");
     await shop.release("second");
     for (const [stack, site] of Object.entries(sites)) {
-      await shop.shown(`npx quorum up --stack ${stack}`);
+      await deployWithRelease(stack);
       await shop.curl(`'${site}/order?[1-${stack === "prod" ? 50 : 7}]'`);
     }
     await shop.commit();
