@@ -1,6 +1,5 @@
 import { dirname } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { parse } from "yaml";
 import { RealCli } from "../../e2e/support/real-engine/real-cli.ts";
 import { Internet } from "../../e2e/support/rented/internet.ts";
 import { fromSharing, stagingSecrets } from "../../e2e/support/rented/sharing-guide.ts";
@@ -65,9 +64,7 @@ describe.each(["direct", "cli"])(`a server that ${release} shares with a tenant,
       await cli.start();
       shop.env = { ...shop.env, ...cli.env, PULUMI_BACKEND_URL: `file://${dirname(shop.directory)}` };
       await shop.shown("pulumi stack init prod");
-      const secrets = parse(shop.read(".quorum/secrets.prod.yaml")) as Record<string, string>;
-      for (const [key, value] of Object.entries(secrets))
-        await shop.typed(`echo ${value} | npx quorum secret set ${key} --stack prod`);
+      await shop.moveSecretsToPulumi();
       await shop.commit();
     }
     await deployWithRelease("prod");

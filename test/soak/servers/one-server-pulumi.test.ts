@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { parse } from "yaml";
 import { Internet, internet as routerAddress } from "../../e2e/support/rented/internet.ts";
 import { failedVisits, openRequest } from "../../e2e/support/rented/from-router.ts";
 import { RealCli } from "../../e2e/support/real-engine/real-cli.ts";
@@ -44,8 +43,7 @@ describe("one rented server without the direct engine", { timeout: 3_600_000 }, 
     await shop.adaptStack();
     shop.env = { ...shop.env, ...cli.env, PULUMI_BACKEND_URL: `file://${shop.directory}/.quorum` };
     await shop.typed("pulumi stack init prod");
-    for (const [key, value] of Object.entries(parse(shop.read(".quorum/secrets.prod.yaml")) as Record<string, string>))
-      await shop.typed(`echo ${value} | npx quorum secret set ${key} --stack prod`);
+    await shop.moveSecretsToPulumi();
 
     for (const release of ["first", "second"]) {
       await shop.release(release);

@@ -149,6 +149,12 @@ git init --quiet && npm install -D ${shellQuote(archive ?? (await packageArchive
     await this.shown(lines.replaceAll(/^/gm, () => `echo ${values.shift() ?? ""} | `));
   }
 
+  /** Sets the secrets that `init` has written once more, after Pulumi has got the stack. */
+  async moveSecretsToPulumi(): Promise<void> {
+    for (const [key, value] of Object.entries(parse(this.read(".quorum/secrets.prod.yaml")) as Record<string, string>))
+      await this.typed(`echo ${value} | npx quorum secret set ${key} --stack prod`);
+  }
+
   async commit(): Promise<void> {
     await this.shell("git add --all && git commit --quiet --allow-empty --message 'Change the shop'");
   }
