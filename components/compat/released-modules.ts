@@ -1215,7 +1215,8 @@ export { clusterScopedGroups, groupOf, isBuiltIn, type ObjectIdentity } from "..
 export { type AuthorizationNeeds, planAuthorization, principalOf } from "./stack-inputs.ts";
 
 // plan/mesh/canary plan/mesh/routes/canary plan/mesh/routes/index
-export { type Canary, metricQueries as figureQueries, type MetricQueries as FigureQueries, type CanaryMetrics as Figures, metricsOf as figuresOf, evaluateCanary as judge, analyzedCanaries as judgedCanaries, livePercent, type MetricSource, needsAnalysis as needsJudging, numberOf, type Verdict, canaryFix as wayOut } from "../../src/plan/mesh/routes/canary.ts";
+export { type Canary, metricQueries as figureQueries, type MetricQueries as FigureQueries, type CanaryMetrics as Figures, evaluateCanary as judge, analyzedCanaries as judgedCanaries, livePercent, type MetricSource, needsAnalysis as needsJudging, numberOf, type Verdict, canaryFix as wayOut } from "../../src/plan/mesh/routes/canary.ts";
+export { figuresOf } from "./workloads.ts";
 
 // plan/mesh/edge
 export type { EdgeCertificate, GatewayServer } from "../../src/plan/mesh/edge.ts";

@@ -8,6 +8,7 @@ import * as ingressModule from "../../src/plan/ingress/ingress.ts";
 import * as jobRulesModule from "../../src/plan/jobs/job-rules.ts";
 import { type ManifestContext, manifestProblems } from "../../src/plan/manifests/manifest-checks.ts";
 import * as settle from "../../src/plan/manifests/settle.ts";
+import { type CanaryMetrics, metricsOf } from "../../src/plan/mesh/routes/canary.ts";
 import type { TrafficService } from "../../src/plan/mesh/routes/traffic-settings.ts";
 import * as trafficWarningsModule from "../../src/plan/mesh/routes/traffic-warnings.ts";
 import * as dashboardsSite from "../../src/plan/monitoring/dashboards-site.ts";
@@ -214,3 +215,12 @@ export const routesOf = ingressModule.routesOf as ((
 ) => [string, SingleHost][]) &
   typeof ingressModule.routesOf;
 type SingleHost = ingressModule.IngressSettings & { readonly hostname: string };
+
+/** Takes the number of failed requests, where `metricsOf` takes their percentage. */
+export function figuresOf(
+  requests: number | undefined,
+  errors: number | undefined,
+  p95Seconds: number | undefined,
+): CanaryMetrics {
+  return metricsOf(requests, requests ? ((errors ?? 0) / requests) * 100 : 0, p95Seconds);
+}

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import {
   type Canary,
   canaryPercent,
+  errorPercentQuery,
   metricQueries,
   type CanaryMetrics,
   metricsOf,
@@ -60,9 +61,7 @@ async function metrics(
 ): Promise<{ readonly new: CanaryMetrics; readonly old: CanaryMetrics }> {
   const by = async (source: MetricSource) => {
     const sides = (["new", "old"] as const).map((which) => metricQueries(canary, namespace, source, which));
-    const numbers = await query(
-      sides.flatMap(({ requests, errorPercent, p95Seconds }) => [requests, errorPercent, p95Seconds]),
-    );
+    const numbers = await query(sides.flatMap((side) => [side.requests, errorPercentQuery(side), side.p95Seconds]));
     const at = (first: number) => metricsOf(numbers[first], numbers[first + 1], numbers[first + 2]);
     return { new: at(0), old: at(3) };
   };

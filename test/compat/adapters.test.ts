@@ -235,6 +235,11 @@ describe("the tables of components", () => {
 });
 
 describe("workloads", () => {
+  test("a canary's figures take the number of failed requests", () => {
+    expect(workloads.figuresOf(200, 3, 0.2)).toEqual({ requests: 200, errorPercent: 1.5, p95Seconds: 0.2 });
+    expect(workloads.figuresOf(0, undefined, undefined)).toEqual({ requests: 0, errorPercent: 0 });
+  });
+
   test("namespaceRules lets developers write, except in privileged namespaces", () => {
     const writes = (rules: ReturnType<typeof workloads.namespaceRules>) =>
       rules.some(({ resources, verbs }) => resources.includes("deployments") && verbs.includes("create"));

@@ -1,5 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { metricQueries, metricsOf, evaluateCanary, analyzedCanaries } from "../../src/plan/mesh/routes/canary.ts";
+import {
+  errorPercentQuery,
+  metricQueries,
+  metricsOf,
+  evaluateCanary,
+  analyzedCanaries,
+} from "../../src/plan/mesh/routes/canary.ts";
 import { promtool, testRules } from "../support/promtool.ts";
 import { aCanary, aService } from "../plan/mesh/settings.ts";
 import { isMissing } from "../support/missing-program.ts";
@@ -20,7 +26,7 @@ describe.skipIf(isMissing(promtool))("a canary whose gRPC calls fail with HTTP s
       const queries = metricQueries(canary, "apps", "istio", which);
       return [
         { expr: queries.requests, eval_time: "10m", exp_samples: [{ labels: "{}", value: 500 }] },
-        { expr: queries.errorPercent, eval_time: "10m", exp_samples: [{ labels: "{}", value: errorPercent }] },
+        { expr: errorPercentQuery(queries), eval_time: "10m", exp_samples: [{ labels: "{}", value: errorPercent }] },
       ];
     };
     const tests = {

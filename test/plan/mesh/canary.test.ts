@@ -2,6 +2,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type Canary,
+  errorPercentQuery,
   metricQueries,
   metricsOf,
   evaluateCanary,
@@ -172,7 +173,7 @@ describe("metrics", () => {
 
   it("are queried by version, from Istio's counters or the application's", () => {
     const canary = canaryOf(staged(2));
-    expect(metricQueries(canary, "apps", "app", "new").errorPercent).toBe(
+    expect(errorPercentQuery(metricQueries(canary, "apps", "app", "new"))).toBe(
       '100 * sum(increase(application_api{namespace="apps", service="svcb", version!="", version="v0.2", response=~"5.."}[5m])) / sum(increase(application_api{namespace="apps", service="svcb", version!="", version="v0.2"}[5m]))',
     );
     expect(metricQueries(canary, "apps", "istio", "old").requests).toBe(

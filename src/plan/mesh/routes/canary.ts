@@ -95,10 +95,12 @@ export type MetricSource = "istio" | "app";
 /** Expressions that give one number each. */
 export interface MetricQueries {
   readonly requests: string;
-  /** One expression, as Prometheus would evaluate two at different moments. */
-  readonly errorPercent: string;
+  readonly errors: string;
   readonly p95Seconds: string;
 }
+
+/** One expression, as Prometheus would evaluate two at different moments. */
+export const errorPercentQuery = ({ errors, requests }: MetricQueries): string => `100 * ${errors} / ${requests}`;
 
 /**
  * Prometheus queries for the new version, or for all others together.
@@ -117,19 +119,17 @@ export function metricQueries(
   if (source === "istio") {
     // The name of the Service would be that of a version, if each has its own.
     const labels = `reporter="destination", destination_workload_namespace="${namespace}", destination_app="${service}", destination_version${compare}"${settings.to}"`;
-    const requests = `sum(increase(istio_requests_total{${labels}}${window}))`;
     return {
-      requests,
-      errorPercent: `100 * sum(increase(istio_requests_total{${labels}, response_code=~"5.."}${window}) or increase(istio_requests_total{${labels}, grpc_response_status=~"${grpcFailures.join("|")}"}${window})) / ${requests}`,
+      requests: `sum(increase(istio_requests_total{${labels}}${window}))`,
+      errors: `sum(increase(istio_requests_total{${labels}, response_code=~"5.."}${window}) or increase(istio_requests_total{${labels}, grpc_response_status=~"${grpcFailures.join("|")}"}${window}))`,
       p95Seconds: `histogram_quantile(0.95, sum by (le) (rate(istio_request_duration_milliseconds_bucket{${labels}}${window}))) / 1000`,
     };
   }
   // Without a version there was none yet.
   const labels = `namespace="${namespace}", service="${service}", version!="", version${compare}"${settings.to}"`;
-  const requests = `sum(increase(application_api{${labels}}${window}))`;
   return {
-    requests,
-    errorPercent: `100 * sum(increase(application_api{${labels}, response=~"5.."}${window})) / ${requests}`,
+    requests: `sum(increase(application_api{${labels}}${window}))`,
+    errors: `sum(increase(application_api{${labels}, response=~"5.."}${window}))`,
     p95Seconds: `histogram_quantile(0.95, sum by (le) (rate(application_api_duration_seconds_bucket{${labels}}${window})))`,
   };
 }
@@ -194,7 +194,7 @@ export function numberOf(response: unknown): number | undefined {
   return Number.isFinite(value) ? value : undefined;
 }
 
-/** Metrics from the results of `metricQueries`. */
+/** Metrics from the results of `metricQueries` and `errorPercentQuery`. */
 export function metricsOf(
   requests: number | undefined,
   errorPercent: number | undefined,
