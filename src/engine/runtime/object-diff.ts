@@ -18,6 +18,7 @@ const ignored = new Set([
   "metadata.managedFields",
   "metadata.resourceVersion",
   "metadata.generation",
+  "metadata.annotations.deprecated.daemonset.template.generation",
   "metadata.uid",
   "metadata.creationTimestamp",
   "metadata.selfLink",

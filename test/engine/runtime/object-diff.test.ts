@@ -16,6 +16,12 @@ describe("the diff of two objects", () => {
   test.each<[string, Record<string, unknown>, Record<string, unknown>, string[]]>([
     ["nothing", { spec: { a: [1, { b: 2 }] } }, { spec: { a: [1, { b: 2 }] } }, []],
     ["a number", { spec: { replicas: 2 } }, { spec: { replicas: 3 } }, ["spec.replicas: 2 → 3"]],
+    [
+      "no count of a DaemonSet's templates",
+      { metadata: { annotations: { "deprecated.daemonset.template.generation": "1", note: "a" } } },
+      { metadata: { annotations: { "deprecated.daemonset.template.generation": "2", note: "b" } } },
+      ["metadata.annotations.note: a → b"],
+    ],
     ["an added field", { spec: {} }, { spec: { paused: true } }, ["spec.paused: (none) → true"]],
     ["a removed field", { data: { a: "x" } }, { data: {} }, ["data.a: x → (none)"]],
     ["a key that is not an identifier", { data: { "a.b": "x" } }, { data: { "a.b": "" } }, ['data["a.b"]: x → ""']],
