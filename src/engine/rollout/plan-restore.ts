@@ -26,6 +26,8 @@ export interface FailedRun extends Pick<ServedRelease, "members" | "until"> {
   readonly lacksSecret: (desired: DesiredObject) => boolean;
   /** The objects of both, as the cluster has them now. */
   readonly live: LiveObjects;
+  /** The latest Job of each one-off job that the plan has only under a provisional name. */
+  readonly latestRuns: readonly KubeObject[];
   /** The workloads that were good before the run, by key. */
   readonly before: ReadonlyMap<string, GoodState>;
   /** The keys of the workloads that an earlier run has changed, and of those that have failed in this one. */
@@ -71,6 +73,7 @@ export function planRestore(run: FailedRun): RestorePlan {
   const present = [
     ...plan.changes.flatMap(({ desired, object }) => (desired.byUser ? [] : (live.find(identityOf(object)) ?? []))),
     ...leftovers,
+    ...run.latestRuns,
   ];
   const held = new Map(
     present.flatMap((object) => {

@@ -5,6 +5,7 @@ import { identityOf, keyOf, type KubeObject } from "../runtime/objects.ts";
 import { type FailedRun, memberOf, planRestore } from "./plan-restore.ts";
 import { removeBadPods, type RollbackSettings } from "./rollback.ts";
 import { deletedOf } from "../inventory/removals.ts";
+import { isUnnamed, latestRun } from "../planner/failed-jobs.ts";
 import { hasUnknown } from "../runtime/registration.ts";
 import { LiveObjects } from "../kubernetes/kubectl.ts";
 import { closeConnections, findCopies, keepConnections } from "./old-connections.ts";
@@ -23,13 +24,19 @@ export interface RestoredApp {
 }
 
 /** Gives the app the objects of the release that served before a failed run. @throws if it cannot */
-export async function restoreApp(run: Omit<FailedRun, "live">, settings: RollbackSettings): Promise<RestoredApp> {
+export async function restoreApp(
+  run: Omit<FailedRun, "live" | "latestRuns">,
+  settings: RollbackSettings,
+): Promise<RestoredApp> {
   const { kubectl, writer } = settings;
   const released = run.released.map(({ object }) => object);
   const identities = [...released, ...run.plan.changes.map(({ object }) => object)].map(identityOf);
   const wanted = [...identities, ...deletedOf(run.plan.removals)].filter((identity) => !hasUnknown(identity));
   const live = new LiveObjects(await kubectl.get([...new Map(wanted.map((each) => [keyOf(each), each])).values()]));
-  const { applied, removed, held, claims } = planRestore({ ...run, live });
+  const unnamed = run.plan.changes.map(({ object }) => object).filter(isUnnamed);
+  const runs = await Promise.all(unnamed.map((job) => latestRun(kubectl, job, memberOf(job))));
+  const latestRuns = runs.filter((job) => job !== undefined);
+  const { applied, removed, held, claims } = planRestore({ ...run, live, latestRuns });
   const remove = async (objects: readonly KubeObject[]) => (objects.length === 0 ? [] : writer.remove(objects));
 
   const changes = released.map((object) => ({ object, live: live.find(identityOf(object)) }));

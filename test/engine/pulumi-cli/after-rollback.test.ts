@@ -1,9 +1,11 @@
+import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "vitest";
 import type { ObjectChange } from "../../../src/engine/planner/changes.ts";
 import { annotationsFor } from "../../../src/engine/pulumi-cli/annotate-run.ts";
 import { pulumiWriter, resumeAutoscaled } from "../../../src/engine/pulumi-cli/pulumi-writer.ts";
 import { withRecreated } from "../../../src/engine/pulumi-cli/recreated-objects.ts";
 import { findUnwritten } from "../../../src/engine/pulumi-cli/unwritten-objects.ts";
+import { restoreApp } from "../../../src/engine/rollout/restore-app.ts";
 import type { KubeObject } from "../../../src/engine/runtime/objects.ts";
 import { unknown } from "../../../src/engine/runtime/registration.ts";
 import { desired, object } from "../../support/engine-objects.ts";
@@ -66,6 +68,29 @@ test("added objects stay without an effect, and an autoscaled workload gets a po
   expect(live()).toMatchObject([...specs.map((spec) => ({ spec, metadata: { annotations: mark } })), file("web", "2")]);
   await resumeAutoscaled(kubectl, [changeOf(web("2"), { live: live()[0] })]);
   expect(live()[0]).toMatchObject({ spec: { replicas: 1 } });
+});
+
+test.each([
+  { state: "has failed", conditions: [{ type: "Failed", status: "True" }], held: ["migrate"] },
+  { state: "still runs", conditions: [], held: ["migrate"] },
+  { state: "has succeeded", conditions: [{ type: "Complete", status: "True" }], held: [] },
+])("a new job that $state holds $held, though the plan lacks its Job's name", async ({ conditions, held }) => {
+  const job = (name: string, more = {}) =>
+    object("Job", name, { apiVersion: "batch/v1", metadata: { labels: { "quorum.dev/job": "migrate" } }, ...more });
+  const spec = { podSelector: { matchLabels: { app: "migrate" } }, egress: [{ ports: [{ port: 5432 }] }] };
+  const policy = object("NetworkPolicy", "job-migrate", { apiVersion: "networking.k8s.io/v1", spec });
+  const { writer, kubectl, live } = open(job("migrate-0123456789", { status: { conditions } }), policy);
+  const changes = [job("migrate-after-up"), policy].map((each) =>
+    changeOf(each, { action: "create", live: undefined }),
+  );
+  const run = {
+    ...{ plan: { changes, removals: [] }, members: new Set(["migrate"]), until: undefined, isTargeted: false },
+    ...{ released: [], lacksSecret: () => false, before: new Map(), inherited: new Set([]), failed: new Set([]) },
+  };
+  const restored = await restoreApp(run, { kubectl, writer, before: new Map(), timeoutSeconds: 1, log: () => {} });
+  await restored.cleanUp();
+  expect([...restored.held]).toEqual(held);
+  expect(isDeepStrictEqual(live().find(({ kind }) => kind === "NetworkPolicy")?.["spec"], spec)).toBe(held.length > 0);
 });
 
 test("the provider does not wait for a workload that is down, unless a change needs it", () => {
