@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { parseQuantity } from "../../plan/objects/index.ts";
 import { list } from "../../plan/util/index.ts";
 import {
@@ -6,8 +7,10 @@ import {
   type LiveEvent,
   podSpecOf,
   statusOf,
+  templateOf,
   trueCondition,
 } from "../kubernetes/live-fields.ts";
+import { withoutHash } from "../kubernetes/last-good.ts";
 import type { KubeObject } from "../runtime/objects.ts";
 import { type Cause, secondsBetween, settingOf, type Subject } from "./cause.ts";
 import type { Evidence } from "./evidence.ts";
@@ -176,8 +179,7 @@ export async function creationCause(
   since: number,
   evidence: Evidence,
 ): Promise<Cause | undefined> {
-  const warnings = await evidence.warnings(workload.metadata.namespace);
-  const event = warnings.find((each) => each.reason === "FailedCreate" && isAbout(each, workload));
+  const event = await creationFailure(workload, evidence);
   const isNew = event !== undefined && lastSeen(event) >= since;
   const refused = trueCondition(workload, "ReplicaFailure")?.message;
   const message = isNew || workload.kind !== "Deployment" ? event?.message : refused;
@@ -194,10 +196,19 @@ export async function creationCause(
   return { id: "quota", state: "over quota", text };
 }
 
-/** A Deployment's pods are created by its newest ReplicaSet. An older one that is scaled up may be denied without harm to the rollout. */
-function isAbout({ involvedObject: { kind, name } }: LiveEvent, workload: KubeObject): boolean {
-  if (workload.kind !== "Deployment") return kind === workload.kind && name === workload.metadata.name;
-  const progress = statusOf(workload).conditions?.find(({ type }) => type === "Progressing");
-  const [, newest = name] = /replica ?set "([^"]+)"/i.exec(progress?.message ?? "") ?? [];
-  return kind === "ReplicaSet" && name === newest && name.replace(/-[^-]+$/, "") === workload.metadata.name;
+/** The latest failure to create a pod of a workload's present template. An older ReplicaSet that is scaled up may be denied without harm to the rollout. */
+async function creationFailure(workload: KubeObject, evidence: Evidence): Promise<LiveEvent | undefined> {
+  const { name, namespace = "default" } = workload.metadata;
+  const isDeployment = workload.kind === "Deployment";
+  const isOwn = (about: LiveEvent["involvedObject"]) =>
+    isDeployment
+      ? about.kind === "ReplicaSet" && about.name.replace(/-[^-]+$/, "") === name
+      : about.kind === workload.kind && about.name === name;
+  const warnings = await evidence.warnings(namespace);
+  const failures = warnings.filter(({ reason, involvedObject }) => reason === "FailedCreate" && isOwn(involvedObject));
+  if (!isDeployment || failures.length === 0) return failures[0];
+  // The Deployment's status cannot tell: its controller scales the old ReplicaSet before it creates and names the new one.
+  const replicaSets = (await evidence.list("replicasets", { namespace })) ?? [];
+  const older = replicaSets.filter((set) => !isDeepStrictEqual(withoutHash(templateOf(set)), templateOf(workload)));
+  return failures.find(({ involvedObject }) => !older.some(({ metadata }) => metadata.name === involvedObject.name));
 }

@@ -102,7 +102,7 @@ function servingRevision(
 }
 
 /** Removes the label that a Deployment adds to distinguish its ReplicaSets. */
-function withoutHash(template: LivePodTemplate): LivePodTemplate {
+export function withoutHash(template: LivePodTemplate): LivePodTemplate {
   const { metadata = {} } = template;
   return { ...template, metadata: { ...metadata, labels: withoutKeys(metadata.labels ?? {}, "pod-template-hash") } };
 }

@@ -27,6 +27,7 @@ describe("waiting for objects", () => {
     state: (seconds: number) => {
       objects: KubeObject[];
       pods?: KubeObject[];
+      replicaSets?: KubeObject[];
       events?: object[] | ApiAnswer;
       log?: string;
     },
@@ -38,10 +39,11 @@ describe("waiting for objects", () => {
     const now = () => state((performance.now() - startedAt) / 1000);
     const said: string[] = [];
     const client = fakeClient((request) => {
-      const { pods = [], events = [], log = "TypeError: no rows" } = now();
+      const { pods = [], replicaSets, events = [], log = "TypeError: no rows" } = now();
       if (request.verb === "log") return ok(log);
       if (request.verb !== "list") return forbidden(request);
       if (request.resource === "pods") return items(pods);
+      if (request.resource === "replicasets" && replicaSets !== undefined) return items(replicaSets);
       if (request.resource === "events") return Array.isArray(events) ? items(events) : events;
       if (request.resource !== "storageclasses") return forbidden(request);
       return items([{ metadata: { name: "late" }, volumeBindingMode: "WaitForFirstConsumer" }]);
@@ -181,14 +183,24 @@ describe("waiting for objects", () => {
     });
 
     test.each([
-      ['Created new replica set "web-7bc5"', /still waiting/],
-      ['ReplicaSet "web-7bc5" is progressing.', /still waiting/],
-      ['ReplicaSet "web-5d4f" is progressing.', /not trusted/],
-    ])("fail a Deployment only if they are those of its newest ReplicaSet: %s", async (message, result) => {
-      const conditions = [{ type: "Progressing", status: "True", message }];
-      const rolling = { ...web(0), status: { ...(web(0)["status"] as object), conditions } };
+      { template: "a new", image: "web:2", result: /still waiting/ },
+      { template: "the same", image: "web:1", result: /not trusted/ },
+    ])("fail a Deployment only if they have its template: scaled up with $template one", async ({ image, result }) => {
+      const template = (image: string, labels = {}) => ({
+        metadata: { labels: { app: "web", ...labels } },
+        spec: { containers: [{ name: "web", image }] },
+      });
+      // The controller has scaled the old ReplicaSet, and has not created the new one yet.
+      const message = 'ReplicaSet "web-5d4f" has successfully progressed.';
+      const scaled = {
+        ...web(0),
+        spec: { ...(web(0)["spec"] as object), template: template(image) },
+        status: { replicas: 1, availableReplicas: 1, conditions: [{ type: "Progressing", status: "True", message }] },
+      };
+      const spec = { template: template("web:1", { "pod-template-hash": "5d4f" }) };
+      const replicaSets = [object("ReplicaSet", "web-5d4f", { apiVersion: "apps/v1", namespace: "apps", spec })];
       const events = [event("ReplicaSet", "web-5d4f", 0, denial)];
-      const run = wait(() => ({ objects: [rolling], events }), [rolling]);
+      const run = wait(() => ({ objects: [scaled], replicaSets, events }), [scaled]);
       expect(await after(12_000, run)).toMatch(result);
     });
 
