@@ -18,7 +18,7 @@ import { appliedMigrationLines } from "./applied-migrations.ts";
 import { appContent } from "./app-content.ts";
 import { describeCommit } from "./checkout.ts";
 import { publishRelease } from "./publish-release.ts";
-import { isSecretChange, otherChanges, releaseChanges } from "./release-changes.ts";
+import { hasLeftRegistry, isSecretChange, otherChanges, releaseChanges } from "./release-changes.ts";
 import { withoutSecrets } from "../records/release-secrets.ts";
 import {
   createRelease,
@@ -298,9 +298,11 @@ async function describeFailed({ kubectl, config, release, earlier, pods }: Start
   const { changes = [], rollbackTo } = release;
   // A rollback keeps the values of secrets.
   const isOfSecrets = changes.length > 0 && changes.every(isSecretChange);
+  const deployed = readableReleases(earlier).find(({ result }) => result === "deployed");
+  const lacksImages = deployed !== undefined && hasLeftRegistry(deployed, release.config);
   return {
     line: pods && now ? `${failed}; ${podsLine(pods, now)}` : failed,
-    needsRollback: rollbackTo === undefined && !isOfSecrets,
+    needsRollback: rollbackTo === undefined && !isOfSecrets && !lacksImages,
   };
 }
 

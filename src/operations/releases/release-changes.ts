@@ -64,6 +64,13 @@ export function otherChanges(before: Release["config"], after: Release["config"]
   return changesIn(keys, before, after).filter((key) => !key.startsWith("images.builds"));
 }
 
+/** Whether a stack with these sections has left the registry of a release's images. A render of that release would name images that do not exist. */
+export function hasLeftRegistry(release: Content, sections: Release["config"]): boolean {
+  return (
+    Object.keys(digestsOf(release)).length > 0 && otherChanges(release.config, sections).includes("images.registry")
+  );
+}
+
 function changesIn(sections: readonly string[], before: Release["config"], after: Release["config"]): string[] {
   // Pulumi puts quotes around a section such as `edition: 4` whenever it saves the stack file.
   const saved = (value: unknown): unknown =>

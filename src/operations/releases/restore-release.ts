@@ -12,7 +12,7 @@ import { readCheckout, relationTo } from "./checkout.ts";
 import { chooseRelease } from "./choose-release.ts";
 import { manifestsLocation, readManifestCommits } from "./git-history.ts";
 import { refuseOlderClaims } from "./older-claims.ts";
-import { appChanges, otherChanges } from "./release-changes.ts";
+import { appChanges, hasLeftRegistry, otherChanges } from "./release-changes.ts";
 import { withoutSecrets } from "../records/release-secrets.ts";
 import { readWholeReleases } from "../records/release-store.ts";
 import { digestsOf, type Release, releaseName, type Sections, shortCommit } from "../records/release.ts";
@@ -109,6 +109,10 @@ export async function servedConfig(run: Run, served: Release): Promise<PulumiCon
   const { options } = run.stack;
   const lost = unrestorableKeys(served, run.stack.sections());
   if (lost.length > 0) throw new Error(`release ${served.number} does not have the values of ${list(lost)}`);
+  if (hasLeftRegistry(served, withoutSecrets(run.stack.sections())))
+    throw new Error(
+      `the images of release ${served.number} are in the stack's earlier registry, so its pods may not start again if they end`,
+    );
   const restore = (sections: Sections) =>
     restoreSections(options.rewrite?.(sections) ?? sections, wholeConfig(served), []);
   // A patch may be for an object of the user's code, which does not run under plain Pulumi.

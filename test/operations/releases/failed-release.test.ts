@@ -160,6 +160,21 @@ test("a 503 fails a release without a health check, and passes once the advised 
   await run("rollback", 0);
 });
 
+test("a failed move to another registry writes no image that is in neither, and advises no rollback", async () => {
+  const images = (registry: string, digit: string) => ({
+    images: { registry, builds: { shop: { context: "app", digest: `sha256:${digit.repeat(64)}` } } },
+    jobs: { report: { image: "shop", command: ["report"], schedule: "0 3 * * *" } },
+  });
+  const shop = (env = {}) => ({ web: web(env, { image: "shop", user: 1000 }) });
+  const { run, objects } = await deployed(shop(), images("127.0.0.1:1/old", "a"));
+  const before = objects();
+  const text = await run("up", 1, shop(crash), images("127.0.0.1:1/new", "b"));
+  expect(objects()["Deployment/apps/web"]).toEqual(before["Deployment/apps/web"]);
+  expect(JSON.stringify(objects())).not.toMatch(/new\/quorum\/shop[^"]*@sha256:a/);
+  expect(text).toContain("the images of release 1 are in the stack's earlier registry");
+  expect(text).toMatch(/\nrelease 2 failed; old pods serve web\nfix the cause and run up again\n$/);
+});
+
 test("a failed move to another namespace deletes nothing that serves", async () => {
   const { run, objects } = await deployed({ web: web(), worker: worker() });
   const before = objects();
