@@ -293,16 +293,15 @@ function outcomeOf({ release, earlier, record }: StartedRelease): Pick<Release, 
 async function describeFailed({ kubectl, config, release, earlier, pods }: StartedRelease): Promise<ReleaseEnd> {
   const failed = `${releaseName(release)} failed`;
   if (release.serving !== undefined) return { line: `${failed}; ${servingLine(release.serving)}` };
-  if (lastDeployed(earlier) === undefined) return { line: failed };
+  const deployed = readableReleases(earlier).find(({ result }) => result === "deployed");
+  if (deployed === undefined) return { line: failed };
   const now = pods && (await readReadyPods(kubectl, config));
   const { changes = [], rollbackTo } = release;
   // A rollback keeps the values of secrets.
   const isOfSecrets = changes.length > 0 && changes.every(isSecretChange);
-  const deployed = readableReleases(earlier).find(({ result }) => result === "deployed");
-  const lacksImages = deployed !== undefined && hasLeftRegistry(deployed, release.config);
   return {
     line: pods && now ? `${failed}; ${podsLine(pods, now)}` : failed,
-    needsRollback: rollbackTo === undefined && !isOfSecrets && !lacksImages,
+    needsRollback: rollbackTo === undefined && !isOfSecrets && !hasLeftRegistry(deployed, release.config),
   };
 }
 
