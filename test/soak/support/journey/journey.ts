@@ -17,6 +17,12 @@ export interface Fixture {
   remove(): Promise<void>;
 }
 
+/**
+ * When a step or the fixture's creation counts as hanging, in milliseconds. On two cores, the upgrade of three servers takes more than the
+ * half hour of other soak tests, and a first fixture nearly as long, as it compiles its programs.
+ */
+export const stepTimeout = 3_600_000;
+
 export type Step = (name: string, body: () => Promise<unknown>) => void;
 
 /**
@@ -46,7 +52,7 @@ export function journey(name: string, fixture: Fixture, declareSteps: (step: Ste
       writeProgress({ journey: name, passed });
     }
     await fixture.site.startVisitors(mode === "continue");
-  });
+  }, stepTimeout);
   afterAll(async () => {
     await fixture.site.stopVisitors();
     if (steps.every((step) => passed.includes(step))) await remove();
@@ -54,7 +60,7 @@ export function journey(name: string, fixture: Fixture, declareSteps: (step: Ste
   declareSteps((step, body) => {
     steps.push(step);
     if (passed.includes(step)) return;
-    test(step, async ({ onTestFailed }) => {
+    test(step, { timeout: stepTimeout }, async ({ onTestFailed }) => {
       onTestFailed(async () => console.error(await fixture.describe()), 60_000);
       await body();
       await fixture.site.check();

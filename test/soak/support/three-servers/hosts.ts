@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, vi } from "vitest";
 import { partVersion } from "../../../../src/local/toolchain/index.ts";
-import type { Step } from "../journey/journey.ts";
+import { type Step, stepTimeout } from "../journey/journey.ts";
 import { onServer } from "../journey/on-servers.ts";
 import { addArchives, archives, fetchNewArchive, keyFile } from "./archives.ts";
 import { type Cluster, type Host, hosts, patiently } from "./cluster.ts";
@@ -143,7 +143,7 @@ export function operationSteps(step: Step, cluster: Cluster): void {
       let hasEnded = false;
       void killed.ended.finally(() => (hasEnded = true));
       // The other hosts may come first, which takes longer than `until` waits.
-      await vi.waitUntil(async () => hasEnded || (await hasBegun()), { timeout: 1_200_000, interval: 3000 });
+      await vi.waitUntil(async () => hasEnded || (await hasBegun()), { timeout: stepTimeout, interval: 3000 });
       expect(await killed.signal("KILL"), killed.output()).toBe(137);
     };
     const host = left[seed % left.length];
