@@ -668,7 +668,7 @@ describe("on a host", () => {
     const pending = (names: string) => {
       host.program(
         "kubectl",
-        `case "$*" in "get csr"*) [ -e ${host.root}/approved ] || echo "csr-1 system:node:a ${request(names)}" ;; "certificate approve"*) touch ${host.root}/approved ;; esac`,
+        `case "$*" in "get csr"*) [ -e ${host.root}/approved ] || echo "csr-1 system:node:a 2027-01-10T09:43:11Z ${request(names)}" ;; "certificate approve"*) touch ${host.root}/approved ;; esac`,
       );
       host.program(
         "openssl",
@@ -721,6 +721,38 @@ describe("on a host", () => {
       );
       expect(host.calls("kubectl certificate")).toEqual([]);
     });
+
+    it("warns of such a name while the old certificate is still valid", () => {
+      pending("DNS:a,IP:192.0.2.11,IP:203.0.113.9");
+      host.program("openssl", `[ "$1" = s_client ] || exec /usr/bin/env PATH=/usr/bin:/bin openssl "$@"`);
+      expect(host.run(`exec 2>&1\n${nodeScript(one, only)}`)).toContain("IPAddress:203.0.113.9, which is not its own");
+    });
+
+    it.each([1, 10])(
+      "ignores a request for a restored Node's old address, which the next follows at look %i",
+      (look) => {
+        const [looks, approved] = [`${host.root}/looks`, `${host.root}/approved`];
+        host.program(
+          "kubectl",
+          `case "$*" in
+  "get csr"*)
+    echo >> ${looks}
+    [ ! -e ${approved} ] || { decided=decided; touch ${host.root}/issued; }
+    [ $(wc -l < ${looks}) -lt ${look} ] || echo "csr-new system:node:a 2027-01-10T09:43:22Z ${request("DNS:a,IP:192.0.2.11")} $decided"
+    echo "csr-old system:node:a 2027-01-10T09:43:11Z ${request("DNS:a,IP:192.0.2.77")}" ;;
+  "certificate approve"*) touch ${approved} ;;
+esac`,
+        );
+        host.program(
+          "openssl",
+          `case "$1" in s_client) [ -e ${host.root}/issued ] ;; *) exec /usr/bin/env PATH=/usr/bin:/bin openssl "$@" ;; esac`,
+        );
+        for (const approvals of [["kubectl certificate approve csr-new"], []]) {
+          expect(host.run(`exec 2>&1\n${nodeScript(one, only)}`)).not.toContain("not its own");
+          expect(host.calls("kubectl certificate")).toEqual(approvals);
+        }
+      },
+    );
 
     it.each<[string, boolean | undefined, boolean, string | undefined]>([
       ["without the key, as the first worker joins: it is unchanged", undefined, true, undefined],

@@ -8,6 +8,11 @@ const namesDirectory = `${hostDirectory}/kubelets`;
 const unit = "quorum-sign-kubelets";
 /** A kubelet waits this long for each CSR, and then creates a new one. */
 const everyMinutes = 15;
+/**
+ * How often in a row a step must see a request for a foreign name, a second apart. A kubelet asks for the addresses of its Node, which
+ * after a recovery or a move are the old ones until it has reported its own.
+ */
+const foreignSightings = 60;
 
 /** Lines that sign the serving certificate of a host's kubelet, even if the old one is still valid, and wait until the kubelet uses it. */
 export function servingLines(host: PlannedHost): string[] {
@@ -19,7 +24,8 @@ export function servingLines(host: PlannedHost): string[] {
     putFile(`${namesDirectory}/${name}`, "644", lines(...own)),
     putFile(signer, "755", shellText("hosts/sign-kubelets.sh", { names: namesDirectory })),
     `serves() { openssl s_client -connect ${address}:10250 -CAfile ${pki}/ca.crt -verify_ip ${address} -verify_return_error </dev/null >/dev/null 2>&1; }`,
-    `secured() { foreign=$(${signer} | sed -n 's/^${name} //p' | tail -n 1); serves || [ -n "$foreign" ]; }`,
+    "sightings=0",
+    `secured() { foreign=$(${signer} | sed -n 's/^${name} //p' | tail -n 1); if [ -z "$foreign" ]; then sightings=0; serves; else sightings=$((sightings + 1)); [ $sightings -ge ${foreignSightings} ]; fi; }`,
     `wait_for ${nodeSeconds} secured || fail "the kubelet of ${name} (${address}) has no certificate of this cluster after ${nodeSeconds} s; check 'kubectl get csr'"`,
     // With a valid certificate it continues until that expires.
     `[ -z "$foreign" ] || { serves || fail "${problem}"; echo "${problem}" >&2; }`,
